@@ -193,6 +193,7 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   ast::QualifiedName table = name;
   std::string shown = alias;
   if (const ViewPtr view = AsView(*relation)) {
+    RETURN_IF_ERROR(CheckMayExpand(*view, *context));
     const Unnoted unnoted(context);
     ASSIGN_OR_RETURN(target.view, ViewTargetOf(*view, what, context));
     // Each is written by the owner of the one that it is seen through.

@@ -97,6 +97,12 @@ SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
   return allowed ? SqlStatus() : Denied(use.relation);
 }
 
+SqlStatus CheckMayExpand(const ViewDescriptor& view, const BindContext& context) {
+  if (!context.will_run || !context.view->scope().restricts_views) return {};
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "access to non-system view \"" + view.name + "\" is restricted");
+}
+
 SqlStatus CheckAccess(const BindContext& context) {
   for (const std::vector<RelationUse>* const uses :
        {&context.access.uses, &context.access.policy_uses}) {

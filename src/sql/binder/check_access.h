@@ -13,6 +13,10 @@ namespace steno::sql {
 
 // 42501 for the first relation that its user may not use so.
 SqlStatus CheckAccess(const BindContext& context);
+
+// 55000 if the statement will run the view's query, and restrict_nonsystem_relation_kind forbids
+// that. System views are virtual tables, so every ViewDescriptor is a user's.
+SqlStatus CheckMayExpand(const ViewDescriptor& view, const BindContext& context);
 // The same for one that was found without names: COPY.
 SqlStatus CheckUse(CatalogView* view, const RelationUse& use);
 

@@ -37,7 +37,8 @@ struct CatalogScope {
   std::vector<std::string> search_path = {"public"};
   // The role whose privileges count.
   DescriptorId user = kNoRole;
-  bool row_security = true;   // the setting: off refuses what policies would change
+  bool row_security = true;      // the setting: off refuses what policies would change
+  bool restricts_views = false;  // restrict_nonsystem_relation_kind lists `view`
   bool run_as_owner = false;  // steno.run_as_owner: a function may run as another role than `user`
   // Evaluates the argument of AS OF SYSTEM TIME. If empty, the clause is not allowed.
   std::function<SqlResult<kv::Timestamp>(const ast::Expr&)> resolve_time = nullptr;

@@ -33,6 +33,7 @@ constexpr std::string_view kEffectiveSettings[] = {"application_name",
                                                    "lo_compat_privileges",
                                                    "lock_timeout",
                                                    "log_min_duration_statement",
+                                                   "restrict_nonsystem_relation_kind",
                                                    "role",
                                                    "row_security",
                                                    "search_path",
@@ -82,9 +83,7 @@ bool DescribesSteno(const SettingDefinition& setting, const std::string& value) 
   if (name == "temp_tablespaces") return value == "pg_default";
   if (name == "timezone_abbreviations") return absl::AsciiStrToLower(value) == "default";
   // No tablespace has a directory, so pg_dumpall sets it.
-  if (name == "allow_in_place_tablespaces") return true;
-  // pg_dump sets it, so that a table that is replaced by a view meanwhile does not run code.
-  return name == "restrict_nonsystem_relation_kind";
+  return name == "allow_in_place_tablespaces";
 }
 
 // These settings are not declared, so they take any text.

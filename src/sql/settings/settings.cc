@@ -14,6 +14,7 @@
 #include "sql/parser/parser.h"
 #include "sql/settings/fences.h"
 #include "sql/settings/priority.h"
+#include "sql/settings/restricted_kinds.h"
 #include "sql/settings/setting_descriptions.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
@@ -144,6 +145,7 @@ SqlResult<std::string> CheckSpecial(const std::string& name, std::string value) 
         .WithHint("List classes out of read, write, function, role, ddl, misc, misc_set and all.");
   }
   if (name == "createrole_self_grant") RETURN_IF_ERROR(CheckSelfGrant(value));
+  if (name == kRestrictedKindsSetting) RETURN_IF_ERROR(RestrictsViews(value));
   if (name == "steno.fence") RETURN_IF_ERROR(ParseFences(value));
   if (name == "steno.listen_from" && !value.empty()) {
     int64_t revision = 0;
@@ -587,6 +589,10 @@ void Settings::Apply(const std::string& name) {
     TakeIdentity();
   } else if (name == "row_security") {
     planning_.row_security = *value == "on";
+    ++plan_epoch_;
+  } else if (name == kRestrictedKindsSetting) {
+    const SqlResult<bool> restricts = RestrictsViews(*value);
+    planning_.restricts_views = !restricts.has_value() || *restricts;
     ++plan_epoch_;
   } else if (ApplyToFormat(name, *value, &format_)) {
     ++plan_epoch_;

@@ -42,7 +42,8 @@ struct Timeouts {
 };
 
 struct PlanSettings {
-  bool row_security = true;  // off refuses what policies would change
+  bool row_security = true;      // off refuses what policies would change
+  bool restricts_views = false;  // restrict_nonsystem_relation_kind lists `view`
   // Not covered by plan_epoch, so that calling a function with a SET clause discards no plans.
   PlanMethods methods;
 };

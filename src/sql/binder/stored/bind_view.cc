@@ -36,6 +36,7 @@ void ChargeNamedColumns(size_t first_use, size_t first_named, BindContext* conte
 SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast::Alias& alias,
                                            int position) {
   if (context_.limits.views >= kViewsMax) return errors::StatementTooComplex();
+  RETURN_IF_ERROR(CheckMayExpand(view, context_));
   // Root's uses are not noted, but inside root's view a historical read is still the reader's.
   if (context_.user == kRootRoleId && context_.view->AccessOf(view.id).past != nullptr) {
     ASSIGN_OR_RETURN(Relation relation, context_.view->FindRelation(view.id));

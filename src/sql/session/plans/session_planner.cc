@@ -339,11 +339,12 @@ const std::string& SessionPlanner::CacheScope() {
   if (!cache_scope_.empty() && cache_scope_epoch_ == settings_.plan_epoch()) return cache_scope_;
   const FormatSettings& format = settings_.format();
   cache_scope_ = fmt::format(
-      "{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
-      settings_.planning().row_security, JoinNames(settings_.search_path()),
-      settings_.Show("TimeZone").value_or(""), format.extra_float_digits,
-      static_cast<int>(format.bytea_output), static_cast<int>(format.interval_style),
-      settings_.Show("DateStyle").value_or(""), settings_.Show(kRunAsOwner.name).value_or(""));
+      "{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
+      settings_.planning().row_security, settings_.planning().restricts_views,
+      JoinNames(settings_.search_path()), settings_.Show("TimeZone").value_or(""),
+      format.extra_float_digits, static_cast<int>(format.bytea_output),
+      static_cast<int>(format.interval_style), settings_.Show("DateStyle").value_or(""),
+      settings_.Show(kRunAsOwner.name).value_or(""));
   cache_scope_epoch_ = settings_.plan_epoch();
   return cache_scope_;
 }

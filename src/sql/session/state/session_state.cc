@@ -271,6 +271,7 @@ CatalogScope SessionState::Scope() const {
   if (temporary_.is_open() && named == path.end()) path.insert(path.begin(), kTemporarySchema);
   scope.user = settings_.user().id;
   scope.row_security = settings_.planning().row_security;
+  scope.restricts_views = settings_.planning().restricts_views;
   scope.run_as_owner = settings_.Show(kRunAsOwner.name) == kRunAsOwner.value;
   return scope;
 }

@@ -2,10 +2,12 @@
 #include <fmt/format.h>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_join.h"
 #include "sql/session/plans/system_time.h"
 #include "sql/session/state/transaction_modes.h"
 #include "sql/session/state/unread_settings.h"
 #include "sql/session/utility/handlers.h"
+#include "sql/settings/restricted_kinds.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/datetime/datetime.h"
 #include "sql/types/errors.h"
@@ -22,7 +24,7 @@ bool TakesList(std::string_view name) {
         "local_preload_libraries", "debug_io_direct", "unix_socket_directories"}) {
     if (name == list) return true;
   }
-  return false;
+  return name == kRestrictedKindsSetting;
 }
 
 // SET TIME ZONE INTERVAL '-05:30' HOUR TO MINUTE, as the number of hours that the setting takes.
@@ -124,6 +126,7 @@ SqlResult<std::string> TextOfSetting(const ast::SetStatement& set, const Setting
   for (const Value& value : set.values) names.push_back(value.text);
   // A list in one string is the list: SET search_path = 'a, b' is one name in PostgreSQL, though.
   if (lower == "datestyle" && names.size() == 1) return names[0];
+  if (lower == kRestrictedKindsSetting) return absl::StrJoin(names, ", ");
   return JoinNames(names);
 }
 

@@ -55,8 +55,7 @@ void FindUnavailableRanges(const ClusterReport& cluster, std::vector<Problem>* o
   if (health.CountUnknown() > 0) {
     out->push_back({Severity::kWarning,
                     "The state of " + FormatCount(health.CountUnknown(), "range") + " is unknown",
-                    "A node is too slow to report, or runs an earlier release. To ask each node "
-                    "directly: steno node status",
+                    "A node is too slow to report. To ask each node directly: steno node status",
                     "/map"});
   }
 }

@@ -6,7 +6,6 @@
 namespace steno::coord {
 namespace {
 
-// Nodes of older releases answer it with nothing.
 constexpr char kUrlQuestion[] = {kPeerMessage, 'u', '\0'};
 
 }  // namespace

@@ -5,8 +5,7 @@
 //
 // Who waits asks all nodes to tell him, again and again for as long as he does. Where all have said
 // that they will, he looks for himself only once a second, in case that a message was lost. Where
-// one does not answer whom others reach, or is of an earlier release, he looks every few
-// milliseconds.
+// one does not answer whom others reach, he looks every few milliseconds.
 //
 // It only wakes: what has changed each reads by his own position, so that nothing can be missed or
 // seen twice. Thread-safe.

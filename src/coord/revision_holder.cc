@@ -6,7 +6,6 @@
 namespace steno::coord {
 namespace {
 
-// Nodes of older releases answer it with nothing.
 constexpr char kClaimQuestion[] = {kPeerMessage, 'h', '\0'};
 constexpr char kHasClaim[] = "h";
 constexpr int64_t kClaimTimeoutNs = 300'000'000;

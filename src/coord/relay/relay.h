@@ -6,8 +6,8 @@
 //   done ◄───────────────────────── a message with the answers ◄────────────────┘
 //
 // It only saves time: any node makes changes itself as long as none is known to do it better, or
-// where that one takes none, as it stops or is of an earlier release. Where it is lost with changes
-// under way, the cluster knows which of them were made (made_changes.h); the rest is made here.
+// where that one takes none, as it stops. Where it is lost with changes under way, the cluster
+// knows which of them were made (made_changes.h); the rest is made here.
 // Thread-safe.
 #pragma once
 

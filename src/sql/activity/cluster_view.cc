@@ -34,7 +34,7 @@ enum InquiryKind : uint8_t {
   kClaimTables = 5,
 };
 
-// In the topics of kLook: the node that asks can decode the ids of the sessions' roles.
+// In the topics of kLook. Without it, a node of release 0.5 omits the ids of the sessions' roles.
 constexpr int64_t kWithRoleIds = int64_t{1} << 16;
 static_assert(kWithRoleIds > std::numeric_limits<ServerTopics>::max());
 
@@ -244,7 +244,6 @@ Task<void> ClusterView::TellClaims(NodeClaims told) {
       numbers.push_back(n);
     }
   }
-  // Last, where nodes of an earlier release pass over it.
   numbers.push_back(told.number);
   co_await sources_.access->AskOthers(Message(kClaimTables, numbers));
 }
@@ -263,7 +262,7 @@ Task<std::string> ClusterView::Answer(std::string question) {
         asked.indexes.emplace_back(TableKeyId::Unpack(static_cast<uint64_t>(n[i])), small(i + 1));
       }
       const ServerView view = co_await LookHere(std::move(asked));
-      co_return EncodeServerView(view, (n[0] & kWithRoleIds) != 0);
+      co_return EncodeServerView(view);
     }
     case kSignal:
       if (n.size() != 2) break;
@@ -278,8 +277,9 @@ Task<std::string> ClusterView::Answer(std::string question) {
       break;
     case kClaimTables: {
       constexpr size_t kFields = 3;
+      if (n.size() % kFields != 2) break;
       NodeClaims told{.node = small(0)};
-      if (n.size() % kFields == 2) told.number = n.back();
+      told.number = n.back();
       for (size_t i = 1; i + 2 < n.size(); i += 3) {
         const auto mode = static_cast<kv::LockStrength>(n[i + 2]);
         if (!kv::IsOfTable(mode) || mode > kv::LockStrength::kTableAccessExclusive) co_return "";

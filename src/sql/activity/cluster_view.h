@@ -83,8 +83,7 @@ class ClusterView {
 std::vector<ServerLock> LocksFrom(const std::vector<kv::LockClaim>& claims);
 
 // With a version in front, as nodes of neighbouring releases tell each other.
-// Nodes of release 0.4 cannot decode the ids of the sessions' roles.
-std::string EncodeServerView(const ServerView& view, bool with_role_ids = false);
+std::string EncodeServerView(const ServerView& view);
 // Adds to *view. False: it is damaged, or of a version that this build does not know.
 bool DecodeServerView(std::string_view bytes, ServerView* view);
 

@@ -131,7 +131,7 @@ void ReadList(Reader& r, std::vector<Info>& list) {
 
 }  // namespace
 
-std::string EncodeServerView(const ServerView& view, bool with_role_ids) {
+std::string EncodeServerView(const ServerView& view) {
   Writer w;
   WriteList(w, view.backends);
   w.Field(view.locks.size());
@@ -153,12 +153,9 @@ std::string EncodeServerView(const ServerView& view, bool with_role_ids) {
   }
   w.Field(view.bytes.size());
   for (const auto& [index, bytes] : view.bytes) All(w, index.first, index.second, bytes);
-  // Only for those who ask for it: a node of an earlier release expects the end here.
-  if (with_role_ids || !view.progress.empty()) WriteList(w, view.progress);
-  if (with_role_ids) {
-    for (const BackendInfo& backend : view.backends) w.Field(backend.user.id);
-    for (const ProgressInfo& command : view.progress) w.Field(command.user.id);
-  }
+  WriteList(w, view.progress);
+  for (const BackendInfo& backend : view.backends) w.Field(backend.user.id);
+  for (const ProgressInfo& command : view.progress) w.Field(command.user.id);
   return w.Take();
 }
 
@@ -203,13 +200,11 @@ bool DecodeServerView(std::string_view bytes, ServerView* view) {
     All(r, index.first, index.second, more);
     view->bytes[index] += more;
   }
-  if (r.good() && !r.AtEnd()) ReadList(r, view->progress);
-  if (r.good() && !r.AtEnd()) {
-    const auto backends = std::span(view->backends).subspan(first_backend);
-    const auto commands = std::span(view->progress).subspan(first_command);
-    for (BackendInfo& backend : backends) r.Field(backend.user.id);
-    for (ProgressInfo& command : commands) r.Field(command.user.id);
-  }
+  ReadList(r, view->progress);
+  const auto backends = std::span(view->backends).subspan(first_backend);
+  const auto commands = std::span(view->progress).subspan(first_command);
+  for (BackendInfo& backend : backends) r.Field(backend.user.id);
+  for (ProgressInfo& command : commands) r.Field(command.user.id);
   return r.good() && r.AtEnd();
 }
 

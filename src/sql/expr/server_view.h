@@ -36,7 +36,7 @@ inline constexpr ServerTopics kFirstMonitorTopic = 32;
 
 // The role that a session has logged in as. See sql/catalog/access/session_role.h.
 struct SessionRole {
-  uint32_t id = 0;   // 0 from a node of release 0.4 or older
+  uint32_t id = 0;   // 0: not known
   std::string name;  // at the login; another role may have it now
 };
 

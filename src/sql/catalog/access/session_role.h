@@ -10,7 +10,7 @@
 
 namespace steno::sql {
 
-// Returns 0 if a node that reports only names has a session of an unknown role.
+// Returns 0 if the session has only a name, and no role has that name.
 inline DescriptorId RoleIdOf(const SessionRole& user, const Roles& roles) {
   if (user.id != 0) return user.id;
   const RoleDescriptor* const role = roles.Find(std::string_view(user.name));

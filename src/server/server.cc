@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -17,6 +18,7 @@
 #include "kv/api/keys.h"
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
+#include "kv/store/messenger.h"
 #include "login/rule_files.h"
 #include "net/etcd/server.h"
 #include "net/pgclient/connector.h"
@@ -123,8 +125,7 @@ void CloseToOtherUsers(const std::string& store_dir) {
 
 }  // namespace
 
-Server::Impl::Impl(ServerOptions options)
-    : options_(std::move(options)), transport_(certificates()) {
+Server::Impl::Impl(ServerOptions options) : options_(std::move(options)) {
   // Room for the appends of several ranges that catch up, beside snapshots and scan pages.
   transport_.LimitQueues(
       std::clamp<int64_t>(4 * memory_.raft_buffers, 32 << 20, link::kBulkQueueBytesMax));
@@ -187,7 +188,10 @@ absl::Status Server::Impl::Start() {
           .on_peer = [this](const rpc::NodeAddress& peer) { OnPeer(peer); },
           .on_forgotten = [this](kv::NodeId node) { OnForgotten(node); },
           .on_joined = [this](const rpc::Identity& identity) { OnJoined(identity); }});
-  ASSIGN_OR_RETURN(rpc_server_, transport_.Listen(options_.listen, MakeAdminHandlers()));
+  ASSIGN_OR_RETURN(
+      rpc_server_,
+      rpc::RpcServer::Start(options_.listen, &link_executor_, certificates(), MakeAdminHandlers(),
+                            std::bind_front(&link::LinkTransport::Take, &transport_)));
   ports_.rpc.port = static_cast<uint16_t>(rpc_server_->port());
   RETURN_IF_ERROR(ShareFiles());
   RETURN_IF_ERROR(StartHttp());
@@ -381,7 +385,10 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   if (store_.engine == nullptr) RETURN_IF_ERROR(OpenStore(identity));
   RETURN_IF_ERROR(CheckRegionOfStore(*store_.engine, identity.node, options_.locality));
   identity_ = identity;
-  transport_.SetIdentity(identity);
+  transport_.SetSelf({.versions = {.oldest = store::Messenger::kVersion,
+                                   .newest = store::Messenger::kVersionOfBundles},
+                      .cluster_id = identity.cluster_id,
+                      .from = identity.node});
   NodeOptions node{.id = identity.node,
                    .lost_replica = store_.lost_replica,
                    .max_offset_us = options_.max_offset_ms * 1000,

@@ -10,6 +10,7 @@
 #include "absl/synchronization/mutex.h"
 #include "base/metrics.h"
 #include "net/http/server.h"
+#include "net/link/transport.h"
 #include "net/pgwire/server.h"
 #include "net/rpc/rpc.h"
 #include "runtime/asio_executor.h"
@@ -17,7 +18,6 @@
 #include "runtime/task.h"
 #include "server/cluster/advertise.h"
 #include "server/cluster/init_vote.h"
-#include "server/cluster/peer_transport.h"
 #include "server/disk/node_store.h"
 #include "server/node.h"
 #include "server/server.h"
@@ -162,7 +162,9 @@ class Server::Impl {
   TaskScope tasks_;
   std::unique_ptr<tls::Credentials> credentials_;  // null with --insecure
   std::unique_ptr<login::RuleFiles> login_rules_;
-  PeerTransport transport_;
+  // Reads from peers if no worker does: they must reach this node whatever statements do.
+  AsioExecutor link_executor_{1};
+  link::LinkTransport transport_{&link_executor_};
   std::unique_ptr<rpc::RpcServer> rpc_server_;
   SessionGate sessions_;
   std::unique_ptr<MonitorService> monitor_;

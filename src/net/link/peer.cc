@@ -118,16 +118,9 @@ Task<void> Peer::Run(std::shared_ptr<Peer> self, std::shared_ptr<Connection> con
     status = absl::UnavailableError("the peer closed it");
   }
   life->End();
-  std::vector<std::string> unsent;
-  for (const auto& queue : life->queues) {
-    for (std::string& frame : queue->Close()) unsent.push_back(std::move(frame));
-  }
-  const kv::NodeId to = peer->options_.hello.to;
-  if (peer->OnEnd(life, status) && absl::IsUnimplemented(status)) {
-    peer->options_.on_foreign(to, std::move(unsent));
-  } else {
-    peer->options_.on_lost(to);
-  }
+  for (const auto& queue : life->queues) queue->Close();
+  peer->OnEnd(life, status);
+  peer->options_.on_lost(peer->options_.hello.to);
 }
 
 Task<absl::Status> Peer::Open(const Peer* self, Connection* connection, kv::Urgency urgency) {
@@ -147,8 +140,8 @@ Task<absl::Status> Peer::Open(const Peer* self, Connection* connection, kv::Urge
   Hello hello = options.hello;
   hello.urgency = urgency;
   const tcp::Deadline deadline(options.executor, socket, kHelloMsMax);
-  const absl::Status foreign =
-      absl::UnimplementedError("no answer: it is of an earlier release, ends, or is none");
+  const absl::Status unanswered =
+      absl::UnknownError("no answer to the handshake: the peer hangs, is stopping, or is no node");
   std::shared_ptr<tls::Stream> stream;
   if (options.credentials != nullptr) {
     auto agreed = co_await AskForEncryption(options.credentials, socket.get());
@@ -157,7 +150,7 @@ Task<absl::Status> Peer::Open(const Peer* self, Connection* connection, kv::Urge
           absl::StrCat("no encryption agreed: ", std::string(agreed.status().message())));
     }
     if (!agreed.ok()) co_return agreed.status();
-    if (*agreed == nullptr) co_return foreign;
+    if (*agreed == nullptr) co_return unanswered;
     stream = *std::move(agreed);
   }
   Answer answer;
@@ -169,7 +162,7 @@ Task<absl::Status> Peer::Open(const Peer* self, Connection* connection, kv::Urge
     co_await stream->Write(greeting);
   }
   const std::optional<std::string> body = co_await ReadBody(socket.get(), stream.get());
-  if (!body.has_value() || !Decode(*body, &answer)) co_return foreign;
+  if (!body.has_value() || !Decode(*body, &answer)) co_return unanswered;
   if (answer.verdict == Answer::kNotYet) co_return absl::UnavailableError(answer.why);
   if (answer.verdict != Answer::kTaken) co_return absl::FailedPreconditionError(answer.why);
   connection->queues[static_cast<size_t>(urgency)]->Open(socket, std::move(stream));
@@ -231,9 +224,9 @@ void Peer::OnOpen(const Connection* connection) {
   logged_.reset();
 }
 
-bool Peer::OnEnd(const std::shared_ptr<Connection>& connection, const absl::Status& status) {
+void Peer::OnEnd(const std::shared_ptr<Connection>& connection, const absl::Status& status) {
   absl::MutexLock lock(&mu_);
-  if (connection != connection_) return false;
+  if (connection != connection_) return;
   LogEndLocked(*connection, status);
   const int64_t now_ns = clock_.MonotonicNs();
   const bool stood =
@@ -242,7 +235,6 @@ bool Peer::OnEnd(const std::shared_ptr<Connection>& connection, const absl::Stat
   const bool refused = absl::IsFailedPrecondition(status);
   connect_after_ns_ = now_ns + (refused ? kRefusedMs : pause_ms_) * kNsPerMs;
   connection_ = nullptr;
-  return true;
 }
 
 void Peer::LogEndLocked(const Connection& connection, const absl::Status& status) {

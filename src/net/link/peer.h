@@ -4,8 +4,7 @@
 //    ▲                 │                              │
 //    └─── a pause ◄────┴── refused, unreachable, lost ┘
 //
-// The pause grows to kReconnectMsMax; who refuses a hello is asked again only every kRefusedMs. Who
-// gives no answer to it speaks another protocol: what waits for that one is given back.
+// The pause grows to kReconnectMsMax; who refuses a hello is asked again only every kRefusedMs.
 // If the path drops large packets (black_hole.h), the next connection uses small ones.
 // What becomes of a connection is logged when it changes, not with each attempt. Thread-safe.
 #pragma once
@@ -15,7 +14,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
@@ -40,7 +38,6 @@ class Peer : public std::enable_shared_from_this<Peer> {
     // Without `urgency`.
     Hello hello;
     std::function<void(kv::NodeId)> on_lost;
-    std::function<void(kv::NodeId, std::vector<std::string> unsent)> on_foreign;
   };
   // What `options` points to outlives all that is in the scope.
   Peer(Options options, std::string address);
@@ -61,8 +58,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   void LogEndLocked(const Connection& connection, const absl::Status& status)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   void OnOpen(const Connection* connection);
-  // Whether that was the connection, and not one that was given up before.
-  bool OnEnd(const std::shared_ptr<Connection>& connection, const absl::Status& status);
+  void OnEnd(const std::shared_ptr<Connection>& connection, const absl::Status& status);
 
   static Task<void> Run(std::shared_ptr<Peer> self, std::shared_ptr<Connection> connection);
   static Task<absl::Status> Open(const Peer* self, Connection* connection, kv::Urgency urgency);

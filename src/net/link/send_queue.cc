@@ -59,14 +59,10 @@ void SendQueue::Open(std::shared_ptr<tcp::Socket> socket, std::shared_ptr<tls::S
   Write();
 }
 
-std::vector<std::string> SendQueue::Close() {
-  std::vector<std::string> unsent;
+void SendQueue::Close() {
   absl::MutexLock lock(&mu_);
   closed_ = true;
-  unsent.reserve(waiting_.size());
-  for (Frame& frame : waiting_) unsent.push_back(std::move(frame.bytes));
   waiting_.clear();
-  return unsent;
 }
 
 void SendQueue::Write() {

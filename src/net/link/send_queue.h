@@ -35,8 +35,8 @@ class SendQueue : public kv::SendTogether::Sender, public std::enable_shared_fro
   // The socket is ready for what waits, and what follows; `stream` encrypts that, if there is one.
   // Once.
   void Open(std::shared_ptr<tcp::Socket> socket, std::shared_ptr<tls::Stream> stream);
-  // Gives what waits back, and drops what comes.
-  std::vector<std::string> Close();
+  // Drops what waits, and what comes.
+  void Close();
 
  private:
   struct Frame {

@@ -30,11 +30,6 @@ void LinkTransport::SetLostHandler(LostHandler handler) {
   lost_handler_ = std::make_shared<const LostHandler>(std::move(handler));
 }
 
-void LinkTransport::SetForeignHandler(ForeignHandler handler) {
-  absl::MutexLock lock(&mu_);
-  foreign_handler_ = std::make_shared<const ForeignHandler>(std::move(handler));
-}
-
 void LinkTransport::SetAddress(kv::NodeId node, const std::string& address) {
   absl::MutexLock lock(&mu_);
   if (stopped_ || node == self_.from) return;
@@ -42,18 +37,14 @@ void LinkTransport::SetAddress(kv::NodeId node, const std::string& address) {
   if (peer != nullptr) return peer->SetAddress(address);
   Hello hello = self_;
   hello.to = node;
-  peer = std::make_shared<Peer>(
-      Peer::Options{.executor = executor_,
-                    .scope = &scope_,
-                    .credentials = credentials_,
-                    .bulk_bytes_max = bulk_bytes_max_,
-                    .hello = std::move(hello),
-                    .on_lost = [this](kv::NodeId lost) { TellLost(lost); },
-                    .on_foreign =
-                        [this](kv::NodeId foreign, std::vector<std::string> unsent) {
-                          TellForeign(foreign, std::move(unsent));
-                        }},
-      address);
+  peer =
+      std::make_shared<Peer>(Peer::Options{.executor = executor_,
+                                           .scope = &scope_,
+                                           .credentials = credentials_,
+                                           .bulk_bytes_max = bulk_bytes_max_,
+                                           .hello = std::move(hello),
+                                           .on_lost = [this](kv::NodeId lost) { TellLost(lost); }},
+                             address);
 }
 
 bool LinkTransport::Send(kv::NodeId to, kv::Urgency urgency, std::string frame) {
@@ -75,17 +66,6 @@ void LinkTransport::TellLost(kv::NodeId peer) {
     handler = lost_handler_;
   }
   if (handler != nullptr) (*handler)(peer);
-}
-
-void LinkTransport::TellForeign(kv::NodeId peer, std::vector<std::string> unsent) {
-  std::shared_ptr<const ForeignHandler> handler;
-  {
-    absl::MutexLock lock(&mu_);
-    if (stopped_) return;
-    handler = foreign_handler_;
-  }
-  if (handler == nullptr) return TellLost(peer);
-  (*handler)(peer, std::move(unsent));
 }
 
 void LinkTransport::Take(std::shared_ptr<tcp::Socket> socket) {

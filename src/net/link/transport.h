@@ -13,14 +13,12 @@
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
@@ -79,10 +77,6 @@ class LinkTransport : public kv::Transport {
 
   void SetHandler(Handler handler) override;
   void SetLostHandler(LostHandler handler) override;
-  // Somebody takes connections at `peer`'s address, and does not speak this protocol. Gets the
-  // frames that waited, in their order. Without it the peer is lost, and they are. Likewise.
-  using ForeignHandler = std::function<void(kv::NodeId peer, std::vector<std::string> unsent)>;
-  void SetForeignHandler(ForeignHandler handler);
   bool Send(kv::NodeId to, kv::Urgency urgency, std::string frame) override;
 
   // Takes a connection that another node began.
@@ -114,7 +108,6 @@ class LinkTransport : public kv::Transport {
   Task<std::optional<Hello>> Greet(const std::shared_ptr<tcp::Socket>& socket,
                                    std::shared_ptr<tls::Stream>* stream);
   void TellLost(kv::NodeId peer);
-  void TellForeign(kv::NodeId peer, std::vector<std::string> unsent);
 
   AsioExecutor* const executor_;
   AsioExecutor* workers_ = nullptr;
@@ -125,7 +118,6 @@ class LinkTransport : public kv::Transport {
   Hello self_ ABSL_GUARDED_BY(mu_);
   std::shared_ptr<const Handler> handler_ ABSL_GUARDED_BY(mu_);
   std::shared_ptr<const LostHandler> lost_handler_ ABSL_GUARDED_BY(mu_);
-  std::shared_ptr<const ForeignHandler> foreign_handler_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, std::shared_ptr<Peer>> peers_ ABSL_GUARDED_BY(mu_);
   std::set<std::shared_ptr<tcp::Socket>> sockets_ ABSL_GUARDED_BY(mu_);  // that others began
   tcp::WaitingRoom silent_{kSilentMax};  // those of them that are no nodes yet

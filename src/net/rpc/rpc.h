@@ -1,21 +1,11 @@
-// Administration over gRPC, and node-to-node traffic with nodes of the release before, which know
-// no net/link. The one door to gRPC.
+// Administration over gRPC. No other module includes gRPC.
 //
-//   GrpcTransport   kv::Transport: one long-lived stream to each peer
-//                   what gathers while a write is under way travels in the next one, many frames
-//                   a message
-//   RpcServer       listens: takes peers' streams, answers Admin calls through AdminHandlers, and
-//                   gives connections of net/link to whoever speaks it
-//   AdminClient     the calling side of Admin, for `steno init`, `steno node` and joining
+//   RpcServer     listens: answers Admin calls through AdminHandlers, and passes on the connections
+//                 of net/link, which arrive at the same port
+//   AdminClient   the calling side of Admin, for `steno init`, `steno node` and joining
 //
 // With certificates both sides show one. A node's says that it is one, not where it is, so that
 // addresses may change; a client's may call Admin if it is root's.
-//
-// A stream that breaks loses what was under way (Transport promises no more) and is made anew by
-// the next Send, after a pause that grows to kReconnectMsMax. The first message names cluster and
-// both nodes, so a peer that restarted under another identity, or another cluster's node on the
-// same address, is refused; that is asked again only every kRefusedMs. What becomes of a connection
-// is logged when it changes, not with each attempt.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +16,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "kv/api/transport.h"
+#include "kv/api/types.h"
 #include "kv/api/versions.h"
 
 namespace steno {
@@ -40,18 +30,6 @@ class Socket;
 }
 
 namespace steno::rpc {
-
-inline constexpr int64_t kReconnectMsMax = 500;
-inline constexpr int64_t kRefusedMs = 5'000;
-// An attempt to connect may take so long, for peers that are far away or busy.
-inline constexpr int64_t kConnectMsMax = 5'000;
-// For so long frames wait for an attempt; later ones are dropped.
-inline constexpr int64_t kConnectPatienceMs = 1'000;
-// Bytes that wait for one peer before new frames are dropped: Raft sends again what is lost, and
-// requests are given up by their callers.
-inline constexpr int64_t kPeerQueueBytesMax = 256 << 20;
-// Bytes of frames in one message of a stream.
-inline constexpr int64_t kMessageBytesTarget = 1 << 20;
 
 // Files by which nodes and administrators know each other (net/tls/issue.h makes such ones), in
 // PEM: whom to trust, and what to show. Empty: nobody is asked, and nothing is encrypted. What
@@ -189,31 +167,6 @@ struct AdminHandlers {
       restore;
 };
 
-// Thread-safe. Frames flow once SetIdentity and SetHandler were called.
-class GrpcTransport : public kv::Transport {
- public:
-  // `certificates`: also of the RpcServer that takes its peers' streams.
-  explicit GrpcTransport(Certificates certificates = {});
-  ~GrpcTransport() override;
-
-  void SetIdentity(Identity self);
-  // Where `node` is. A changed address takes effect with the next connection.
-  void SetAddress(kv::NodeId node, const std::string& address);
-
-  void SetHandler(Handler handler) override;
-  void SetLostHandler(LostHandler handler) override;
-  bool Send(kv::NodeId to, kv::Urgency urgency, std::string frame) override;
-
-  // Ends all streams; nothing is sent or delivered after it.
-  void Stop();
-
-  struct Rep;
-
- private:
-  friend class RpcServer;
-  std::shared_ptr<Rep> rep_;
-};
-
 class RpcServer {
  public:
   // Takes a connection of which nothing is read yet, and which is no gRPC's.
@@ -224,7 +177,7 @@ class RpcServer {
   // `take_other` gRPC gets all connections.
   static absl::StatusOr<std::unique_ptr<RpcServer>> Start(const std::string& address,
                                                           AsioExecutor* executor,
-                                                          GrpcTransport* transport,
+                                                          const Certificates& certificates,
                                                           AdminHandlers handlers,
                                                           TakeSocket take_other = {});
   ~RpcServer();

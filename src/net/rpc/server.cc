@@ -1,4 +1,4 @@
-// The receiving half: peers' streams and Admin calls.
+// RpcServer: the receiving side of Admin calls.
 //
 // Connections are accepted by tcp::Listener and handed to gRPC, whose own listener gives up for
 // good when the process has once run out of files.
@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
+#include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
 #include "base/log.h"
 #include "base/status_macros.h"
@@ -18,14 +18,15 @@
 #include "kv/api/versions.h"
 #include "net/rpc/convert.h"
 #include "net/rpc/lent_sockets.h"
+#include "net/rpc/rpc.h"
 #include "net/rpc/security.h"
-#include "net/rpc/transport_rep.h"
 #include "net/tcp/address.h"
 #include "net/tcp/deadline.h"
 #include "net/tcp/socket.h"
 #include "net/tcp/waiting_room.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"
+#include "steno/rpc/v1/rpc.grpc.pb.h"
 
 namespace steno::rpc {
 namespace {
@@ -37,6 +38,8 @@ constexpr char kFirstOfTls = 0x16;
 // Whoever reaches the port takes no more of the process's files than these connections that have
 // said nothing yet, and those that gRPC has.
 constexpr size_t kSilentMax = 32;
+// For the first byte, and again for the handshake. The caller may be far away or busy.
+constexpr int kHandshakeMsMax = 5'000;
 
 // Every chain of backups with a tablespace has its record, and reads that before any row.
 bool HasNamedTablespace(const kv::ExportPage& page) {
@@ -59,86 +62,6 @@ struct Gate {
 
   Certificates certificates;
   LentSockets* lent = nullptr;
-};
-
-// One peer's stream. gRPC reads one message at a time, so frames are handed on in order.
-class LinkReactor : public grpc::ServerReadReactor<v1::Frames> {
- public:
-  // Ends at once where `caller` is an error.
-  LinkReactor(std::shared_ptr<GrpcTransport::Rep> transport, const grpc::Status& caller)
-      : transport_(std::move(transport)) {
-    if (caller.ok()) {
-      StartRead(&message_);
-    } else {
-      Finish(caller);
-    }
-  }
-
-  void OnReadDone(bool ok) override {
-    if (!ok) return Finish(grpc::Status::OK);
-    std::shared_ptr<const kv::Transport::Handler> handler;
-    if (!from_.valid()) {
-      if (!Self().node.valid()) {
-        return Finish(
-            grpc::Status(grpc::StatusCode::UNAVAILABLE, "the node belongs to no cluster yet"));
-      }
-      const std::string refusal = CheckHello();
-      if (!refusal.empty()) {
-        return Finish(grpc::Status(grpc::StatusCode::FAILED_PRECONDITION, refusal));
-      }
-    }
-    {
-      absl::MutexLock lock(&transport_->mu);
-      handler = transport_->handler;
-    }
-    if (handler == nullptr) {
-      return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "the node is not ready"));
-    }
-    for (std::string& frame : *message_.mutable_frames()) (*handler)(from_, std::move(frame));
-    message_.Clear();
-    StartRead(&message_);
-  }
-  void OnDone() override { delete this; }
-
- private:
-  // Empty if the peer is who it should be, and means this node.
-  std::string CheckHello() {
-    const v1::Hello& hello = message_.hello();
-    const Identity self = Self();
-    if (hello.cluster_id() != self.cluster_id) {
-      return absl::StrCat("this node belongs to cluster ", self.cluster_id, ", not to ",
-                          hello.cluster_id());
-    }
-    if (hello.to_node_id() != self.node.value()) {
-      return absl::StrCat("this is node ", self.node.value(), ", not ", hello.to_node_id());
-    }
-    if (hello.node_id() == 0) return "a peer without a node id";
-    from_ = kv::NodeId(hello.node_id());
-    return "";
-  }
-
-  Identity Self() {
-    absl::MutexLock lock(&transport_->mu);
-    return transport_->self;
-  }
-
-  const std::shared_ptr<GrpcTransport::Rep> transport_;
-  kv::NodeId from_;
-  v1::Frames message_;
-};
-
-class LinkService : public v1::Link::CallbackService {
- public:
-  LinkService(std::shared_ptr<GrpcTransport::Rep> transport, Gate gate)
-      : transport_(std::move(transport)), gate_(std::move(gate)) {}
-  grpc::ServerReadReactor<v1::Frames>* Exchange(grpc::CallbackServerContext* context,
-                                                v1::ExchangeEnd*) override {
-    return new LinkReactor(transport_, gate_.Check(*context, Callers::kNodes));
-  }
-
- private:
-  const std::shared_ptr<GrpcTransport::Rep> transport_;
-  const Gate gate_;
 };
 
 class AdminService : public v1::Admin::CallbackService {
@@ -362,7 +285,7 @@ struct RpcServer::Rep {
     char first = 0;
     ssize_t heard;
     {
-      const tcp::Deadline deadline(executor, socket, kConnectMsMax);
+      const tcp::Deadline deadline(executor, socket, kHandshakeMsMax);
       heard = co_await socket->Peek(&first, 1);
     }
     place.reset();
@@ -394,8 +317,7 @@ struct RpcServer::Rep {
     while (tasks.size() > 0) absl::SleepFor(absl::Milliseconds(1));
   }
 
-  LentSockets lent;  // outlives the services
-  std::unique_ptr<v1::Link::CallbackService> link;
+  LentSockets lent;  // outlives the service
   std::unique_ptr<AdminService> admin;
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor;
   std::unique_ptr<grpc::Server> server;
@@ -414,26 +336,22 @@ RpcServer::RpcServer(std::unique_ptr<Rep> rep) : rep_(std::move(rep)) {}
 
 absl::StatusOr<std::unique_ptr<RpcServer>> RpcServer::Start(const std::string& address,
                                                             AsioExecutor* executor,
-                                                            GrpcTransport* transport,
+                                                            const Certificates& certificates,
                                                             AdminHandlers handlers,
                                                             TakeSocket take_other) {
   ASSIGN_OR_RETURN(const tcp::HostPort parsed, tcp::ParseHostPort(address));
-  const Certificates& certificates = transport->rep_->certificates;
   auto rep = std::make_unique<Rep>(executor, !certificates.empty(), std::move(take_other));
   RETURN_IF_ERROR(rep->listener.Listen(parsed.host, parsed.port));
-  const Gate gate{certificates, &rep->lent};
-  rep->link = std::make_unique<LinkService>(transport->rep_, gate);
-  rep->admin = std::make_unique<AdminService>(std::move(handlers), gate);
+  rep->admin = std::make_unique<AdminService>(std::move(handlers), Gate{certificates, &rep->lent});
   grpc::ServerBuilder builder;
   builder.SetMaxReceiveMessageSize(-1);
   builder.SetMaxSendMessageSize(-1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 1000);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
-  builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, static_cast<int>(kConnectMsMax));
+  builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, kHandshakeMsMax);
   rep->acceptor = builder.experimental().AddExternalConnectionAcceptor(
       grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
       CredentialsForServing(certificates));
-  builder.RegisterService(rep->link.get());
   builder.RegisterService(rep->admin.get());
   rep->server = builder.BuildAndStart();
   if (rep->server == nullptr) return absl::InternalError("gRPC does not start");

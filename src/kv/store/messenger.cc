@@ -6,11 +6,10 @@
 #include "base/bytes.h"
 #include "base/log.h"
 #include "base/rng.h"
-#include "kv/api/cluster_formats.h"
 #include "kv/api/codec.h"
 #include "kv/cluster/clock_monitor.h"
 #include "kv/raft/codec.h"
-#include "kv/raft/config.h"
+#include "kv/store/messenger_links.h"
 #include "kv/store/raft/frame_bodies.h"
 
 namespace steno::store {
@@ -55,17 +54,11 @@ NodeState DecodeState(uint8_t bits) {
           .clock_bad = (bits & 64) != 0};
 }
 
-// Stands beside the state in a pong: the sender reads frames of kVersionOfBundles.
+// A restarted node of release 0.5 uses its features only if its peers announce them: by this bit
+// beside the state in a pong, and by these six behind the time in kReadsFrom.
 constexpr uint8_t kReadsBundles = 128;
-
-// Stands behind the time in kReadsFrom: what the sender can do.
-constexpr uint8_t kSeveralRanges = 1;
-constexpr uint8_t kSortedRows = 2;  // SettleRequest, too
-constexpr uint8_t kCommitNews = 4;
-constexpr uint8_t kTraces = 8;
-constexpr uint8_t kPlacement = 16;
-constexpr uint8_t kBoundRoutines = 32;
-// In the same byte, because that of a pong is full.
+constexpr uint8_t kAllCapabilities = 63;
+// In the same byte of kReadsFrom, because that of a pong is full.
 constexpr uint8_t kDeclinesLeases = 64;
 constexpr uint8_t kStrained = 128;
 // What a range counts for in the sum that stands there for what the sender leads.
@@ -85,61 +78,6 @@ kv::Urgency UrgencyOf(const raft::Message& message) {
 
 kv::BatchResponse Refused(std::string why) {
   return {.result = kv::Refusal(kv::Unavailable{std::move(why)})};
-}
-
-// For releases up to 0.4. Later ones send the number.
-kv::ClusterFormat HighestFormatOf(uint8_t abilities) {
-  if ((abilities & kBoundRoutines) != 0) return kv::ClusterFormat::kBoundRoutines;
-  if ((abilities & kPlacement) != 0) return kv::ClusterFormat::kPlacement;
-  return (abilities & kTraces) != 0 ? kv::ClusterFormat::kTraces : kv::ClusterFormat::kFirst;
-}
-
-// A single silence, as for a restart, is not flapping.
-void NotePing(int64_t now_ns, PeerStatus* peer) {
-  constexpr int64_t kFlappingNs = 30'000'000'000;
-  const bool was_timely = std::exchange(peer->has_timely_pong, false);
-  if (peer->last_heard_ns != 0 && peer->unanswered_pings <= 1) {
-    peer->late_pongs = peer->late_pongs << 1 | (was_timely ? 0 : 1);
-  }
-  ++peer->unanswered_pings;
-  const int64_t previous_ns = std::exchange(peer->pinged_ns, now_ns);
-  if (peer->last_heard_ns < previous_ns) peer->has_slow_link = true;
-  if (peer->last_heard_ns == 0 || peer->last_heard_ns >= previous_ns) return;
-  const int64_t missed_ns = std::exchange(peer->missed_ping_ns, now_ns);
-  if (missed_ns != 0 && peer->last_heard_ns >= missed_ns && now_ns - missed_ns < kFlappingNs) {
-    peer->flaps_until_ns = now_ns + kFlappingNs;
-  }
-}
-
-void NoteRoundTrip(int64_t rtt_us, PeerStatus* peer) {
-  // TCP turns a lost packet into a delay of at least its retransmission timeout.
-  constexpr int64_t kRetransmissionUs = 200'000;
-  // So that a longer route becomes the usual one.
-  constexpr int64_t kRiseUs = 2'000;
-  const int64_t usual_us = peer->usual_round_trip_us.value_or(rtt_us);
-  if (rtt_us < usual_us + kRetransmissionUs) peer->has_timely_pong = true;
-  peer->usual_round_trip_us = std::min(rtt_us, usual_us + kRiseUs);
-  const int64_t slow_ns = raft::Config().LeaseRoundTripMaxNs();  // with hysteresis, for jitter
-  peer->has_slow_link = rtt_us * 1000 > (peer->has_slow_link ? slow_ns * 3 / 4 : slow_ns);
-}
-
-void WriteSlowLinks(const std::map<kv::NodeId, PeerStatus>& peers, ByteWriter* out) {
-  const auto is_slow = [](const auto& peer) { return peer.second.has_slow_link; };
-  out->Varint(static_cast<uint64_t>(std::ranges::count_if(peers, is_slow)));
-  for (const auto& peer : peers) {
-    if (is_slow(peer)) out->Varint(peer.first.value());
-  }
-}
-
-bool ReadSlowLinks(ByteReader* in, std::vector<kv::NodeId>* nodes) {
-  uint64_t count = 0;
-  if (!in->Varint(&count)) return false;
-  for (; count > 0; --count) {
-    uint64_t node = 0;
-    if (!in->Varint(&node) || node > UINT32_MAX) return false;
-    nodes->emplace_back(static_cast<uint32_t>(node));
-  }
-  return true;
 }
 
 bool IsFrameOf(Kind kind, std::string_view frame) {
@@ -200,6 +138,10 @@ void Messenger::RemovePeer(kv::NodeId peer) {
   peers_.erase(peer);
 }
 
+void Messenger::SetClusterFormat(int64_t format) {
+  cluster_format_ = std::max(format, static_cast<int64_t>(kOldestServedFormat));
+}
+
 void Messenger::SetReplicaNodes(std::vector<kv::NodeId> nodes) {
   std::erase(nodes, self_);
   absl::MutexLock lock(&mu_);
@@ -235,12 +177,6 @@ void Messenger::NoteFormat(kv::NodeId peer, int64_t highest_format) {
 
 bool Messenger::IsReply(std::string_view frame) {
   return IsFrameOf(kResponse, frame);
-}
-
-bool Messenger::ReadsBundles(kv::NodeId peer) const {
-  absl::MutexLock lock(&mu_);
-  const auto it = peers_.find(peer);
-  return it != peers_.end() && it->second.reads_bundles;
 }
 
 bool Messenger::SendSmallFirst(kv::NodeId to, std::string frame) {
@@ -326,17 +262,16 @@ void Messenger::EndCall(uint64_t id, CallResult result) {
 }
 
 void Messenger::SendRaft(kv::NodeId to, const std::vector<RaftMessage>& messages) {
-  const bool bundles = ReadsBundles(to);
   for (const kv::Urgency urgency : {kv::Urgency::kUrgent, kv::Urgency::kBulk}) {
     std::string frame;
     for (const RaftMessage& message : messages) {
       if (UrgencyOf(message.message) != urgency) continue;
-      if (frame.empty()) frame = NewFrame(kRaft, bundles ? kVersionOfBundles : kVersion);
+      if (frame.empty()) frame = NewFrame(kRaft, kVersionOfBundles);
       ByteWriter w(std::move(frame));
       w.Varint(message.range.value());
       frame = w.Take();
       raft::EncodeMessage(message.message, &frame);
-      if (bundles && frame.size() < kRaftFrameBytesTarget) continue;
+      if (frame.size() < kRaftFrameBytesTarget) continue;
       transport_->Send(to, urgency, std::exchange(frame, {}));
     }
     if (!frame.empty()) transport_->Send(to, urgency, std::move(frame));
@@ -441,9 +376,6 @@ bool Messenger::OnRequest(kv::NodeId from, std::string_view body) {
     return false;
   }
   auto respond = [this, from, life, id](kv::BatchResponse response) {
-    if (auto* refused = std::get_if<kv::Unavailable>(std::get_if<kv::Refusal>(&response.result))) {
-      refused->overloaded &= kv::HasFormat(cluster_format_.load(), kv::ClusterFormat::kEighth);
-    }
     const auto frame_of = [&](const kv::BatchResponse& answer) {
       ByteWriter w(NewFrame(kResponse));
       w.Varint(id);
@@ -543,33 +475,35 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   NoteRoundTrip(rtt_us, &peer);
   NoteSign(&peer);
   peer.state = DecodeState(state);
-  peer.reads_bundles = (state & kReadsBundles) != 0;
   return true;
 }
 
 bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   ByteReader in(body);
   uint64_t reads_from;
-  uint8_t abilities = 0;
+  uint8_t flags = 0;
   uint64_t burden = 0;
   uint64_t load = 0;
-  // Earlier releases say less, and later ones may say more.
-  if (!in.U64(&reads_from) || (!in.empty() && !in.U8(&abilities))) return false;
-  const bool has_burden = !in.empty();
-  if (has_burden && !in.Varint(&burden)) return false;
-  if (!in.empty() && !in.Varint(&load)) return false;
-  auto format = static_cast<uint64_t>(HighestFormatOf(abilities));
-  if (!in.empty() && !in.Varint(&format)) return false;
-  format = std::min(format, static_cast<uint64_t>(kNewestFormat));
-  uint64_t max_offset_us = INT64_MAX;
-  if (!in.empty() && !in.Varint(&max_offset_us)) return false;
-  uint64_t lead_end_us = 0;
-  if (!in.empty() && !in.Varint(&lead_end_us)) return false;
-  if (lead_end_us > static_cast<uint64_t>(hlc::LeadingClock::kEndUsMax)) return false;
+  uint64_t announced = 0;
+  if (!in.U64(&reads_from)) return false;
+  // The frame of a release that is too old ends before the format.
+  if (!in.U8(&flags) || !in.Varint(&burden) || !in.Varint(&load) || !in.Varint(&announced)) {
+    absl::MutexLock lock(&mu_);
+    if (!IsBanned(from)) NoteFormat(from, 0);
+    return true;
+  }
+  const auto format =
+      static_cast<int64_t>(std::min(announced, static_cast<uint64_t>(kNewestFormat)));
+  uint64_t max_offset_us;
+  uint64_t lead_end_us;
   std::string_view region;
-  if (!in.empty() && !in.String(&region)) return false;
-  uint8_t long_keys_full = 0;
-  if (!in.empty() && !in.U8(&long_keys_full)) return false;
+  uint8_t long_keys_full;
+  if (!in.Varint(&max_offset_us) || !in.Varint(&lead_end_us) || !in.String(&region) ||
+      !in.U8(&long_keys_full) ||
+      lead_end_us > static_cast<uint64_t>(hlc::LeadingClock::kEndUsMax)) {
+    return false;
+  }
+  // Release 0.5 sends no more, and later releases may add fields.
   std::vector<kv::NodeId> slow_links;
   if (!in.empty() && !ReadSlowLinks(&in, &slow_links)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
@@ -580,7 +514,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
     LOG_WARN("messenger: timestamps now lead the clock, as on another node node={} lead_s={}",
              from.value(), clock_->clock().LeadUs() / 1'000'000);
   }
-  NoteFormat(from, static_cast<int64_t>(format));
+  NoteFormat(from, format);
   PeerStatus& peer = peers_[from];
   NoteSign(&peer);
   peer.long_keys_full = long_keys_full != 0;
@@ -588,13 +522,10 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   peer.region = region;
   peer.has_region_now = true;
   peer.reads_from = kv::Timestamp(reads_from);
-  peer.has_several_ranges = (abilities & kSeveralRanges) != 0;
-  peer.reads_sorted_rows = (abilities & kSortedRows) != 0;
-  peer.reads_commit_news = (abilities & kCommitNews) != 0;
-  peer.reads_newest_format = format == static_cast<uint64_t>(kNewestFormat);
-  peer.declines_leases = (abilities & kDeclinesLeases) != 0;
-  peer.strained = (abilities & kStrained) != 0;
-  if (has_burden && burden >= load) {
+  peer.reads_newest_format = format == static_cast<int64_t>(kNewestFormat);
+  peer.declines_leases = (flags & kDeclinesLeases) != 0;
+  peer.strained = (flags & kStrained) != 0;
+  if (burden >= load) {
     peer.leads = {.ranges = static_cast<uint32_t>((burden - load) / kRangeBurden),
                   .load = static_cast<uint32_t>(load)};
   }
@@ -641,8 +572,8 @@ void Messenger::Heartbeat() {
       if (reads_from.empty()) continue;
       ByteWriter reads(NewFrame(kReadsFrom));
       reads.U64(reads_from.raw());
-      reads.U8(kSeveralRanges | kSortedRows | kCommitNews | kTraces | kPlacement | kBoundRoutines |
-               (state.declines_leases ? kDeclinesLeases : 0) | (state.strained ? kStrained : 0));
+      reads.U8(kAllCapabilities | (state.declines_leases ? kDeclinesLeases : 0) |
+               (state.strained ? kStrained : 0));
       reads.Varint(uint64_t{leads.ranges} * kRangeBurden + leads.load);
       reads.Varint(leads.load);
       reads.Varint(static_cast<uint64_t>(kNewestFormat));

@@ -19,8 +19,7 @@
 // messages pass: it goes on replicating.
 //
 // Thread-safe. Frames begin with a version and a kind (docs/format.md); malformed ones are dropped
-// and counted. Nodes of neighbouring releases understand each other: a node writes a newer version
-// to those who say with their pongs that they read it.
+// and counted.
 #pragma once
 
 #include <atomic>
@@ -36,6 +35,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
 #include "absl/synchronization/mutex.h"
+#include "base/cluster_format.h"
 #include "kv/api/messages.h"
 #include "kv/api/transport.h"
 #include "kv/cluster/leader_spread.h"
@@ -129,15 +129,12 @@ struct MessengerHandlers {
 };
 
 struct PeerStatus {
-  bool alive = false;          // answered a ping within kAliveNs
-  int64_t last_heard_ns = 0;   // 0: never
-  NodeState state;             // as of then
-  kv::Timestamp reads_from;    // what its transactions read at or above; zero: it has not said so
-  bool reads_bundles = false;  // frames of Messenger::kVersionOfBundles
-  bool has_several_ranges = false;      // it can take part in them
-  bool reads_sorted_rows = false;       // and SettleRequest
-  bool reads_commit_news = false;       // CommittedRequest
-  bool reads_newest_format = false;     // of kv/api/cluster_formats.h
+  bool alive = false;         // answered a ping within kAliveNs
+  int64_t last_heard_ns = 0;  // 0: never
+  NodeState state;            // as of then
+  kv::Timestamp reads_from;   // what its transactions read at or above; zero: it has not said so
+  // It can follow if the cluster is finalized. False for a node of the previous release.
+  bool reads_newest_format = false;
   std::optional<cluster::Share> leads;  // as it said last
   bool long_keys_full = false;          // see storage::Engine::TakesLongKeys
   // It sheds its leases, or may not persist its vote before an election times out.
@@ -174,8 +171,7 @@ struct PeerStatus {
 
 class Messenger {
  public:
-  // Versions of frames: the one that every node reads, and the one that may hold several Raft
-  // messages.
+  // Versions of frames: Raft frames, which may hold several messages, are sent in the second.
   static constexpr uint8_t kVersion = 3;
   static constexpr uint8_t kVersionOfBundles = 4;
   static constexpr int64_t kPingIntervalNs = 1'000'000'000;
@@ -201,7 +197,8 @@ class Messenger {
   void BanPeer(kv::NodeId peer);
   // Frames of a node whose release cannot read this format are dropped, so that it counts as down
   // until it is upgraded. Joining cannot refuse it, because it does not tell its release there.
-  void SetClusterFormat(int64_t format) { cluster_format_ = format; }
+  // The bound is never below kOldestServedFormat.
+  void SetClusterFormat(int64_t format);
   // The nodes that range descriptors name. Peers() reports them even if they were never added:
   // after a restart of all nodes, nothing else remembers one that stays down.
   void SetReplicaNodes(std::vector<kv::NodeId> nodes);
@@ -231,7 +228,7 @@ class Messenger {
   // `node` may be this one. Empty if it has no region, or has not told it yet.
   std::string RegionOf(kv::NodeId node) const;
   // For rows that are bound to regions. A peer may have restarted elsewhere, so after a lost
-  // connection this is empty, and asks the peer. REQUIRES: cluster format 8.
+  // connection this is empty, and asks the peer.
   std::string ConfirmedRegionOf(kv::NodeId peer);
   // Whether frames to `peer` pass through a node outside the goal's regions.
   bool DetoursOutside(const kv::PlacementGoal& goal, kv::NodeId peer);
@@ -260,7 +257,6 @@ class Messenger {
   bool IsBanned(kv::NodeId peer) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
   bool IsOutdated(kv::NodeId peer) const;
   void NoteFormat(kv::NodeId peer, int64_t highest_format) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
-  bool ReadsBundles(kv::NodeId peer) const;
   // Small frames do not wait behind large ones.
   bool SendSmallFirst(kv::NodeId to, std::string frame);
   // This node's hybrid time for a message, raw; 0 while its clock is bad.
@@ -303,7 +299,7 @@ class Messenger {
   std::map<kv::NodeId, PeerStatus> peers_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> replica_nodes_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> banned_ ABSL_GUARDED_BY(mu_);
-  std::atomic<int64_t> cluster_format_ = 0;
+  std::atomic<int64_t> cluster_format_ = static_cast<int64_t>(kOldestServedFormat);
   std::vector<kv::NodeId> outdated_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_outdated_ = false;  // saves each frame the lock
   std::string region_ ABSL_GUARDED_BY(mu_);

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "kv/api/cluster_settings.h"
 #include "kv/cluster/clock_monitor.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/store/store_group_test_util.h"
@@ -242,9 +243,7 @@ TEST_F(MessengerTest, ReportsAReplyThatIsTooLargeToSend) {
   EXPECT_TRUE(std::holds_alternative<kv::Ambiguous>(answer_->refusal()));
 }
 
-// A node of the release before reads one Raft message a frame, and says nothing of bundles.
-TEST_F(MessengerTest, BundlesRaftMessagesForThoseWhoReadBundles) {
-  constexpr char kStateOfPong = 2 + 8 + 8;
+TEST_F(MessengerTest, BundlesRaftMessages) {
   std::vector<uint64_t> arrived;
   End receives(kv::NodeId(3), &time_);
   MessengerHandlers handlers;
@@ -258,59 +257,61 @@ TEST_F(MessengerTest, BundlesRaftMessagesForThoseWhoReadBundles) {
   for (message.index = 1; message.index <= 3; ++message.index) {
     messages.push_back({kv::RangeId(1), message});
   }
-  std::vector<std::string>& sent = asks_.transport.sent;
-  const auto frames_sent = [&] {
-    sent.clear();
-    asks_.messenger.SendRaft(kv::NodeId(3), messages);
-    arrived.clear();
-    for (const std::string& frame : sent) receives.transport.Arrive(kAsks, frame);
-    EXPECT_EQ(arrived, (std::vector<uint64_t>{1, 2, 3}));
-    return sent.size();
-  };
-  EXPECT_EQ(frames_sent(), 3u);
+  asks_.messenger.SendRaft(kv::NodeId(3), messages);
+  ASSERT_EQ(asks_.transport.sent.size(), 1u);
+  receives.transport.Arrive(kAsks, asks_.transport.sent[0]);
+  EXPECT_EQ(arrived, (std::vector<uint64_t>{1, 2, 3}));
+}
 
-  asks_.messenger.AddPeer(kv::NodeId(3));
-  sent.clear();
-  time_.Run(1'001);
-  ASSERT_FALSE(sent.empty());
-  receives.transport.Arrive(kAsks, sent[0]);
-  ASSERT_EQ(receives.transport.sent.size(), 1u);
-  std::string pong = receives.transport.sent[0];
-  asks_.transport.Arrive(kv::NodeId(3), pong);
-  EXPECT_EQ(frames_sent(), 1u);
-  pong.at(kStateOfPong) &= 0x7f;
-  asks_.transport.Arrive(kv::NodeId(3), pong);
-  EXPECT_EQ(frames_sent(), 3u);
+// A restarted node of release 0.5 reads these bits until it knows the cluster's format.
+TEST_F(MessengerTest, AnnouncesAllCapabilities) {
+  End reports(kv::NodeId(3), &time_);
+  MessengerHandlers handlers;
+  handlers.reads_from = [] { return kv::Timestamp(1); };
+  reports.messenger.AddPeer(kServes);
+  reports.messenger.Start(std::move(handlers));
+  const std::vector<std::string>& sent = reports.transport.sent;  // a ping and a report
+  ASSERT_EQ(sent.size(), 2u);
+  EXPECT_EQ(sent[1].at(2 + 8), 63);
+  for (const std::string& frame : sent) serves_.transport.Arrive(kv::NodeId(3), frame);
+  EXPECT_NE(serves_.transport.sent.at(0).at(2 + 8 + 8) & 128, 0);
+  EXPECT_TRUE(serves_.messenger.Peers().at(kv::NodeId(3)).reads_newest_format);
+}
+
+std::string ReportWithoutFormat() {
+  return "\x03\x09" + std::string(8, '\1') + char{63} + std::string(2, '\0');
+}
+
+// Without the list of slow links, as release 0.5 sends it.
+std::string ReportWithFormat(char format) {
+  return ReportWithoutFormat() + format + std::string(4, '\0');
+}
+
+TEST_F(MessengerTest, ANodeThatAnnouncesNoFormatIsNotServed) {
+  const std::string request = Ask();
+  serves_.transport.Arrive(kAsks, ReportWithoutFormat());
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_TRUE(under_way_.empty());
+  serves_.messenger.SetClusterFormat(kv::kFormat.default_value);
+  serves_.transport.Arrive(kAsks, ReportWithoutFormat());
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_TRUE(under_way_.empty());
+  serves_.transport.Arrive(kAsks, ReportWithFormat(8));
+  serves_.transport.Arrive(kAsks, request);
+  EXPECT_EQ(under_way_.size(), 1u);
+  EXPECT_FALSE(serves_.messenger.Peers().at(kAsks).reads_newest_format);
 }
 
 TEST_F(MessengerTest, ANodeThatCannotReadTheClustersFormatIsNotServed) {
-  const auto announce = [this](char abilities) {
-    const std::string reads_from = "\x03\x09" + std::string(8, '\0');
-    serves_.transport.Arrive(kAsks, reads_from + abilities);
-  };
-  constexpr char kFormat6 = 31;
-  constexpr char kFormat7 = 63;
-  serves_.messenger.SetClusterFormat(7);
+  serves_.messenger.SetClusterFormat(9);
   const std::string request = Ask();
-  announce(kFormat6);
+  serves_.transport.Arrive(kAsks, ReportWithFormat(8));
   serves_.transport.Arrive(kAsks, request);
   EXPECT_TRUE(under_way_.empty());
-  announce(kFormat7);
+  serves_.transport.Arrive(kAsks, ReportWithFormat(10));
   serves_.transport.Arrive(kAsks, request);
   EXPECT_EQ(under_way_.size(), 1u);
-}
-
-TEST_F(MessengerTest, FormatsAfterTheSeventhAreAnnouncedAsANumber) {
-  const std::string of_release_0_4 =
-      "\x03\x09" + std::string(8, '\0') + char{63} + std::string(2, '\0');
-  serves_.messenger.SetClusterFormat(8);
-  const std::string request = Ask();
-  serves_.transport.Arrive(kAsks, of_release_0_4);
-  serves_.transport.Arrive(kAsks, request);
-  EXPECT_TRUE(under_way_.empty());
-  serves_.transport.Arrive(kAsks, of_release_0_4 + char{9});
-  serves_.transport.Arrive(kAsks, request);
-  EXPECT_EQ(under_way_.size(), 1u);
+  EXPECT_TRUE(serves_.messenger.Peers().at(kAsks).reads_newest_format);
 }
 
 }  // namespace

@@ -62,15 +62,9 @@ std::string NewClusterId() {
 }
 
 uint32_t StoreFormatOf(int64_t cluster_format) {
-  using kv::ClusterFormat;
-  static_assert(kNewestFormat == ClusterFormat::kEighth, "each format needs its store format");
-  if (kv::HasFormat(cluster_format, ClusterFormat::kEighth)) return storage::kStoreFormatNewest;
-  if (kv::HasFormat(cluster_format, ClusterFormat::kBoundRoutines))
-    return storage::kStoreFormatOfBoundRoutines;
-  if (kv::HasFormat(cluster_format, ClusterFormat::kPlacement))
-    return storage::kStoreFormatOfPlacement;
-  if (kv::HasFormat(cluster_format, ClusterFormat::kTraces)) return storage::kStoreFormatOfTraces;
-  return storage::kStoreFormatVersion;
+  static_assert(kNewestFormat == ClusterFormat::kNinth, "each format needs its store format");
+  return kv::HasFormat(cluster_format, ClusterFormat::kNinth) ? storage::kStoreFormatOfNinth
+                                                              : storage::kStoreFormatOfEighth;
 }
 
 int ShardsOf(const ServerOptions& options) {
@@ -239,10 +233,11 @@ absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>
                                  kv::NodeId(static_cast<uint32_t>(stored->node_id))};
     ASSIGN_OR_RETURN(const auto replaced,
                      ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Find());
+    if (!replaced.has_value()) RETURN_IF_ERROR(CheckComplete(options_.store_dir, stored->node_id));
+    // Before the first write, which may use any feature of format 8.
+    RETURN_IF_ERROR(RaiseStoreFormat(storage::kStoreFormatOfEighth));
     if (replaced.has_value()) {
       ASSIGN_OR_RETURN(store_, EmptyNodeStore(StoreOptionsOf(identity), *replaced));
-    } else {
-      RETURN_IF_ERROR(CheckComplete(options_.store_dir, stored->node_id));
     }
     return RunNode(identity);
   }
@@ -358,8 +353,6 @@ NodeSeams Server::Impl::MakeSeams() {
   seams.on_fatal = DieOfDisk;
   seams.on_format = [this](int64_t format) { return RaiseStoreFormat(StoreFormatOf(format)); };
   seams.on_replica = [this](raft::ReplicaId id) -> absl::Status {
-    if (id == store::kSeveralReplicas)
-      RETURN_IF_ERROR(RaiseStoreFormat(storage::kStoreFormatOfRanges));
     return ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Note(id);
   };
   seams.on_replaced = [this](const store::ReplicaIds& ids) {
@@ -399,13 +392,6 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                    .system_id = Checksum(identity.cluster_id) >> 1,
                    .connections_max = files_->connections,
                    .statement_memory_bytes = memory_.statements};
-  // After a restart the store knows of the finalization before the node has read it.
-  ASSIGN_OR_RETURN(const auto stored,
-                   storage::ReadStoreIdentity(storage::PosixFileSystem(), options_.store_dir));
-  constexpr auto kFormatOfGoals = static_cast<int64_t>(kv::ClusterFormat::kEighth);
-  if (!stored.has_value() || stored->format_version < StoreFormatOf(kFormatOfGoals)) {
-    node.locality_until_finalized = options_.locality_until_finalized;
-  }
   if (options_.small_thresholds) UseSmallThresholds(&node);
   node_ = std::make_unique<Node>(std::move(node), MakeSeams());
   monitor_->Attach(node_.get());
@@ -475,9 +461,10 @@ absl::StatusOr<rpc::Identity> Server::Impl::InitLocked(const rpc::InitOptions& o
   const kv::Timestamp now = kv::Timestamp::FromWall(clock_.WallUs());
   RETURN_IF_ERROR(
       store::BootstrapStore(store_.engine.get(), store_.log.get(), identity.node, writes, now));
-  RETURN_IF_ERROR(storage::WriteStoreIdentity(
-      storage::PosixFileSystem(), options_.store_dir,
-      {.cluster_id = identity.cluster_id, .node_id = identity.node.value()}));
+  RETURN_IF_ERROR(storage::WriteStoreIdentity(storage::PosixFileSystem(), options_.store_dir,
+                                              {.cluster_id = identity.cluster_id,
+                                               .node_id = identity.node.value(),
+                                               .format_version = storage::kStoreFormatNewest}));
   RETURN_IF_ERROR(EndStore(options_.store_dir));
   RETURN_IF_ERROR(RunNode(identity));
   return identity;

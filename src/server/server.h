@@ -56,9 +56,6 @@ struct ServerOptions {
   int64_t replace_after_s = 300;
   // Such as "region=a,zone=b", the widest tier first.
   std::string locality;
-  // `locality` without the region of --region, if that has added one. A planner of release 0.4
-  // would take the two forms for different zones.
-  std::optional<std::string> locality_until_finalized;
   // Null: this node takes no scheduled backups.
   std::shared_ptr<const BackupDestination> backup_destination;
   // Called once, on any thread, when the node was decommissioned and must stop. The argument says

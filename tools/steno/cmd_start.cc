@@ -80,7 +80,6 @@ absl::Status AddRegion(const std::string& region, server::ServerOptions* server)
   if (!given.empty()) {
     return absl::InvalidArgumentError("--region is " + region + ", but --locality names " + given);
   }
-  server->locality_until_finalized = server->locality;
   server->locality.insert(0, "region=" + region + (server->locality.empty() ? "" : ","));
   return absl::OkStatus();
 }

@@ -213,14 +213,14 @@ TEST(StoreIdentity, DamageAndOtherFormatsAreRefused) {
 TEST(StoreIdentity, TheFormatOnlyRises) {
   MemFileSystem fs;
   ASSERT_TRUE(fs.CreateDir("s").ok());
-  EXPECT_TRUE(absl::IsFailedPrecondition(RaiseStoreFormat(&fs, "s", kStoreFormatOfRanges)));
+  EXPECT_TRUE(absl::IsFailedPrecondition(RaiseStoreFormat(&fs, "s", kStoreFormatOfNinth)));
   ASSERT_TRUE(WriteStoreIdentity(&fs, "s", {.cluster_id = "c1", .node_id = 3}).ok());
-  ASSERT_TRUE(RaiseStoreFormat(&fs, "s", kStoreFormatOfRanges).ok());
-  ASSERT_TRUE(RaiseStoreFormat(&fs, "s", kStoreFormatVersion).ok());
+  ASSERT_TRUE(RaiseStoreFormat(&fs, "s", kStoreFormatOfNinth).ok());
+  ASSERT_TRUE(RaiseStoreFormat(&fs, "s", kStoreFormatOfEighth).ok());
   Rng rng(1);
   fs.Crash(rng);
   const StoreIdentity raised{
-      .cluster_id = "c1", .node_id = 3, .format_version = kStoreFormatOfRanges};
+      .cluster_id = "c1", .node_id = 3, .format_version = kStoreFormatOfNinth};
   EXPECT_EQ(*ReadStoreIdentity(&fs, "s"), raised);
 }
 

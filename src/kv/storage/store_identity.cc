@@ -51,12 +51,12 @@ absl::StatusOr<StoreIdentity> Decode(std::string_view bytes, const std::string& 
       Checksum(bytes.substr(0, bytes.size() - tail.size())) != checksum) {
     return damaged();
   }
-  if (identity.format_version < kStoreFormatVersion ||
+  if (identity.format_version < kStoreFormatOldest ||
       identity.format_version > kStoreFormatNewest) {
     return absl::FailedPreconditionError(fmt::format(
         "{} has store format {}, this program reads formats {} to {}: use the version of steno "
         "that wrote the store",
-        path, identity.format_version, kStoreFormatVersion, kStoreFormatNewest));
+        path, identity.format_version, kStoreFormatOldest, kStoreFormatNewest));
   }
   if (!in.String(&cluster_id) || !in.U64(&identity.node_id) || in.rest().size() != tail.size()) {
     return damaged();

@@ -17,21 +17,17 @@
 
 namespace steno::storage {
 
-// The layout of everything in a store's directory. Raised when an older program could not read it.
-inline constexpr uint32_t kStoreFormatVersion = 1;
-// The same for a store that has held a part of the keys only: programs that know of one range would
-// answer for all of them.
-inline constexpr uint32_t kStoreFormatOfRanges = 2;
-// The same once the cluster has format 5, 6, 7 and 8 (kv/api/cluster_formats.h).
-inline constexpr uint32_t kStoreFormatOfTraces = 3;
-inline constexpr uint32_t kStoreFormatOfPlacement = 4;
-inline constexpr uint32_t kStoreFormatOfBoundRoutines = 5;
-inline constexpr uint32_t kStoreFormatNewest = 6;
+// Versions of the layout of a store's directory. A release refuses those that it does not know.
+inline constexpr uint32_t kStoreFormatOldest = 1;
+// From these on, the store may hold what cluster formats 8 and 9 write (base/cluster_format.h).
+inline constexpr uint32_t kStoreFormatOfEighth = 6;
+inline constexpr uint32_t kStoreFormatOfNinth = 7;
+inline constexpr uint32_t kStoreFormatNewest = kStoreFormatOfNinth;
 
 struct StoreIdentity {
   std::string cluster_id;  // as text; not empty
   uint64_t node_id = 0;    // from 1
-  uint32_t format_version = kStoreFormatVersion;
+  uint32_t format_version = kStoreFormatOfEighth;
   friend bool operator==(const StoreIdentity&, const StoreIdentity&) = default;
 };
 

@@ -10,6 +10,7 @@
 #include "net/tcp/address.h"
 #include "net/tcp/name_lookup.h"
 #include "runtime/clock.h"
+#include "server/upgrade_guards.h"
 
 namespace steno::server {
 namespace {
@@ -112,8 +113,11 @@ void Membership::TryJoin() {
     for (const std::string& address : AddressesOf(name)) {
       if (stop_.WaitMs(0)) return;
       const auto client = ClientFor(address, 5 * kCallTimeoutMs, certificates_);
+      const auto unfit =
+          client.ok() ? WhyNotJoin(client->get()) : absl::StatusOr<std::string>(client.status());
+      if (unfit.ok() && !unfit->empty()) return callbacks_.on_unfit(*unfit);
       const auto identity =
-          client.ok() ? (*client)->Join() : absl::StatusOr<rpc::Identity>(client.status());
+          unfit.ok() ? (*client)->Join() : absl::StatusOr<rpc::Identity>(unfit.status());
       LogAnswer(address, identity.status());
       if (!identity.ok()) continue;
       bool taken;

@@ -49,6 +49,8 @@ class Membership {
     std::function<void(kv::NodeId)> on_forgotten;
     // This node was given an identity by a cluster. Called at most once, without identity.
     std::function<void(const rpc::Identity&)> on_joined;
+    // This node must not join the cluster that it has found, for the given reason.
+    std::function<void(const std::string&)> on_unfit;
   };
 
   Membership(std::vector<std::string> join, rpc::Certificates certificates, Callbacks callbacks);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -35,6 +36,7 @@
 #include "server/disk/copied_store.h"
 #include "server/disk/disk_failure.h"
 #include "server/disk/node_store.h"
+#include "server/disk/peer_file.h"
 #include "server/disk/replaced_store.h"
 #include "server/disk/spill_directory.h"
 #include "server/disk/unfinished_store.h"
@@ -46,6 +48,7 @@
 #include "server/services/health_service.h"
 #include "server/services/monitor_service.h"
 #include "server/threads.h"
+#include "server/upgrade_guards.h"
 
 namespace steno::server {
 namespace {
@@ -117,6 +120,11 @@ void CloseToOtherUsers(const std::string& store_dir) {
            error.message());
 }
 
+void ExitWithoutJoining(const std::string& why) {
+  LOG_ERROR("server: cannot join: {}", why);
+  _exit(1);
+}
+
 }  // namespace
 
 Server::Impl::Impl(ServerOptions options) : options_(std::move(options)) {
@@ -161,7 +169,7 @@ absl::Status Server::Impl::Start() {
   if (!options_.etcd.empty()) {
     ASSIGN_OR_RETURN(etcd_port_, tcp::ParseHostPort(options_.etcd));
   }
-  RETURN_IF_ERROR(Advertise(ports_, options_.advertise, MachineName()).status());
+  ASSIGN_OR_RETURN(advertised_, Advertise(ports_, options_.advertise, MachineName()));
   for (const std::string& address : options_.join) {
     RETURN_IF_ERROR(tcp::ParsePeerAddress(address).status());
   }
@@ -181,7 +189,8 @@ absl::Status Server::Impl::Start() {
       Membership::Callbacks{
           .on_peer = [this](const rpc::NodeAddress& peer) { OnPeer(peer); },
           .on_forgotten = [this](kv::NodeId node) { OnForgotten(node); },
-          .on_joined = [this](const rpc::Identity& identity) { OnJoined(identity); }});
+          .on_joined = [this](const rpc::Identity& identity) { OnJoined(identity); },
+          .on_unfit = ExitWithoutJoining});
   ASSIGN_OR_RETURN(
       rpc_server_,
       rpc::RpcServer::Start(options_.listen, &link_executor_, certificates(), MakeAdminHandlers(),
@@ -214,6 +223,11 @@ absl::StatusOr<std::optional<storage::StoreIdentity>> Server::Impl::LockStore() 
   ASSIGN_OR_RETURN(store_lock_, storage::LockStore(fs, options_.store_dir));
   ASSIGN_OR_RETURN(const auto stored, storage::ReadStoreIdentity(fs, options_.store_dir));
   if (stored.has_value()) {
+    if (stored->format_version < storage::kStoreFormatOfEighth) {
+      std::set<std::string> peers = PeerFile(fs, options_.store_dir, advertised_.rpc).Read();
+      peers.insert(options_.join.begin(), options_.join.end());
+      RETURN_IF_ERROR(CheckNoEarlierRelease(stored->cluster_id, std::move(peers), certificates()));
+    }
     RETURN_IF_ERROR(EndStore(options_.store_dir));
     const rpc::Identity self{stored->cluster_id,
                              kv::NodeId(static_cast<uint32_t>(stored->node_id))};

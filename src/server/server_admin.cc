@@ -225,6 +225,7 @@ std::string Server::Impl::StoreFault() {
 void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done) {
   rpc::StatusReport report;
   report.version = kVersion;
+  report.newest_format = kv::kFormat.highest;
   absl::MutexLock lock(&mu_);
   if (!started_) return done(absl::UnavailableError("the node is starting"));
   report.cluster_id = identity_.cluster_id;

@@ -7,7 +7,7 @@ if(TARGET steno)
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
     set(python ${Python3_EXECUTABLE})
-    if(stem MATCHES "^test_(audit|backup_tablespaces|new_tables|quorum_loss|replication|run_as_owner)")
+    if(stem MATCHES "^test_(audit|backup_tablespaces|new_tables|quorum_loss|replication|run_as_owner|upgrade_guards)")
       set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2 and grpc
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}
@@ -32,7 +32,7 @@ if(TARGET steno)
               replication replication_fall_back replication_retention replication_streams
               replication_roles run_as_owner safe_defaults
               scheduled_backups schema_changes statement_history stores tablespaces time_zone_data
-              restore_points vanished_client)
+              restore_points upgrade_guards vanished_client)
   set(working backup busy_tables expiry_large priority
               index_builds large_table long_keys pushdown replication_kill replication_round_trips
               scaling spilled_results wide_rows)

@@ -24,6 +24,7 @@ void ToProto(const StatusReport& from, v1::StatusResponse* to) {
   to->set_cluster_id(from.cluster_id);
   ToProto(from.self, to->mutable_self());
   to->set_version(from.version);
+  to->set_newest_format(from.newest_format);
   to->set_not_serving(from.not_serving);
   to->set_sessions(from.sessions);
   to->set_expected_nodes(from.expected_nodes);
@@ -64,6 +65,7 @@ StatusReport FromProto(const v1::StatusResponse& from) {
   to.cluster_id = from.cluster_id();
   to.self = FromProto(from.self());
   to.version = from.version();
+  to.newest_format = from.newest_format();
   to.not_serving = from.not_serving();
   to.sessions = from.sessions();
   to.expected_nodes = from.expected_nodes();

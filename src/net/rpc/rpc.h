@@ -120,6 +120,7 @@ struct StatusReport {
   bool has_planner = false;
   std::vector<kv::NodeId> decommissioning;
   std::vector<std::string> warnings;
+  int64_t newest_format = 0;  // that it reads; 0 from release 0.5 and earlier
 };
 // One step of `steno debug recover`; see rpc.proto.
 struct RecoverStep {

@@ -1,0 +1,130 @@
+"""A node does not run beside an earlier release in a cluster below format 8. CI has no build of
+such a release, so a mock answers the calls of proto/steno/rpc/v1/rpc.proto in its place."""
+
+import concurrent.futures
+import struct
+import tarfile
+import unittest
+
+import grpc
+
+from harness import cluster as c
+from harness.stores import STORES
+
+BOTH_WAYS = "stop all nodes and start them with this release.*run release 0.5 on every node"
+
+
+def field(number, value):
+    """A protobuf field: a small integer, or fewer than 128 bytes."""
+    if isinstance(value, int):
+        return bytes([number << 3, value])
+    assert len(value) < 128
+    return bytes([number << 3 | 2, len(value)]) + value
+
+
+def store_version(node):
+    return struct.unpack_from("<I", (node.store / "IDENTITY").read_bytes(), 8)[0]
+
+
+def cluster_id(node):
+    identity = (node.store / "IDENTITY").read_bytes()
+    return identity[13:13 + identity[12]]
+
+
+def files(node):
+    return {path: path.read_bytes() for path in node.store.rglob("*")
+            if path.is_file() and path.name != "LOCK"}
+
+
+class MockPeer:
+    def __init__(self, cluster, release, cluster_format=None, newest_format=0, peer=None):
+        self.address = f"127.0.0.1:{c.free_ports(1)[0]}"
+        self.cluster_format = cluster_format
+        self.joins = 0
+        status = (field(1, cluster) + field(2, field(1, 2) + field(2, self.address.encode()))
+                  + field(3, release.encode()) + field(13, newest_format))
+        if peer is not None:
+            status += field(5, field(1, field(1, 3) + field(2, peer.address.encode())))
+        methods = {"Status": lambda *_: status, "Export": self.export, "Join": self.join}
+        handlers = {name: grpc.unary_unary_rpc_method_handler(f) for name, f in methods.items()}
+        self.server = grpc.server(concurrent.futures.ThreadPoolExecutor(2),
+                                  [grpc.method_handlers_generic_handler("steno.rpc.v1.Admin", handlers)])
+        self.server.add_insecure_port(self.address)
+        self.server.start()
+
+    def export(self, request, _):
+        key = request[2:2 + request[1]]
+        assert b"steno.format" in key
+        return field(2, bytes([len(key)]) + key + bytes(8) + b"\x01\x01%d" % self.cluster_format)
+
+    def join(self, _, context):
+        self.joins += 1
+        context.abort(grpc.StatusCode.UNAVAILABLE, "no quorum")
+
+
+class UpgradeGuardsTest(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(c.Cluster(nodes=1))
+        self.node = self.cluster.nodes[0]
+
+    def mock(self, *arguments, **options):
+        peer = MockPeer(*arguments, **options)
+        self.addCleanup(peer.server.stop, None)
+        return peer
+
+    def unpack_old_store(self):
+        with tarfile.open(STORES / "format6.tar.xz") as archive:
+            archive.extractall(self.node.store)
+        # It would name the ports of the run that wrote the store.
+        (self.node.store / "PEERS").unlink(missing_ok=True)
+
+    def check_refused(self, release):
+        before = files(self.node)
+        self.node.log.unlink(missing_ok=True)
+        self.node.start()
+        self.assertEqual(2, self.node.wait())
+        self.assertRegex(self.node.log_text(), f"still runs release {release}.*{BOTH_WAYS}")
+        self.assertEqual(before, files(self.node))
+
+    def test_an_old_store_stays_untouched_while_an_earlier_release_runs(self):
+        self.unpack_old_store()
+        for release in ("0.4.0", "0.5.0"):
+            self.node.join = self.mock(cluster_id(self.node), release).address
+            self.check_refused(release)
+
+    def test_peers_that_join_does_not_name_are_asked(self):
+        self.unpack_old_store()
+        old = self.mock(cluster_id(self.node), "0.5.0")
+        new = self.mock(cluster_id(self.node), "0.6.0", newest_format=9, peer=old)
+        (self.node.store / "PEERS").write_text(f"{self.node.rpc}\n{new.address}\n")
+        self.check_refused("0.5.0")
+
+    def test_this_release_and_other_clusters_do_not_count(self):
+        self.unpack_old_store()
+        self.node.join = ",".join([self.mock(cluster_id(self.node), "0.6.0", newest_format=9).address,
+                                   self.mock(b"another", "0.4.0").address])
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        c.wait_until(lambda: store_version(self.node) == 7, 60, "the store has the version of format 9")
+
+    def test_the_version_rises_before_the_store_is_opened(self):
+        self.unpack_old_store()
+        (self.node.store / "state/CURRENT").write_text("corrupt")
+        self.node.start()
+        self.assertNotEqual(0, self.node.wait())
+        self.assertEqual(6, store_version(self.node))
+
+    def test_an_empty_store_does_not_join_below_format_8(self):
+        peer = self.mock(b"cluster", "0.5.0", cluster_format=7)
+        self.node.join = peer.address
+        self.node.start()
+        self.assertEqual(1, self.node.wait())
+        self.assertRegex(self.node.log_text(), f"has format 7.*{BOTH_WAYS}")
+        self.assertEqual((0, {}), (peer.joins, files(self.node)))
+        peer.cluster_format = 8
+        self.node.start()
+        c.wait_until(lambda: peer.joins > 0, 60, "the node asks for an id")
+
+
+if __name__ == "__main__":
+    unittest.main()

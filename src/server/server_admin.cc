@@ -177,35 +177,9 @@ void Server::Impl::HandleRecover(rpc::RecoverStep step, std::function<void(absl:
 
 void Server::Impl::HandleDecommission(kv::NodeId node, bool cancel,
                                       std::function<void(absl::Status)> done) {
-  Node* own;
-  {
-    absl::MutexLock lock(&mu_);
-    own = node_.get();
-    if (own == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
-    if (own->registry().enabled()) {
-      return tasks_.Spawn(executor_.get(), SetDecommissioning(own, node, cancel, std::move(done)));
-    }
-    if (cancel) return done(absl::OkStatus());
-    const std::map<kv::NodeId, store::PeerStatus> peers = own->messenger().Peers();
-    const auto peer = peers.find(node);
-    if (node == identity_.node || (peer != peers.end() && peer->second.alive)) {
-      return done(absl::FailedPreconditionError(absl::StrCat(
-          "node ", node.value(),
-          " is running: until steno cluster finalize, only a lost node can be decommissioned")));
-    }
-  }
-  // Unlocked, as what is told here may be told on this thread.
-  own->store().Status(
-      [this, node, done = std::move(done)](const std::vector<store::RangeStatus>& ranges) {
-        for (const store::RangeStatus& range : ranges) {
-          if (range.descriptor.FindNode(node) == nullptr) continue;
-          return done(absl::FailedPreconditionError(
-              absl::StrCat("node ", node.value(), " has a replica of range ",
-                           range.descriptor.id.value(), " still; see steno node status")));
-        }
-        membership_->Decommission(node);
-        done(absl::OkStatus());
-      });
+  absl::MutexLock lock(&mu_);
+  if (node_ == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
+  tasks_.Spawn(executor_.get(), SetDecommissioning(node_.get(), node, cancel, std::move(done)));
 }
 
 std::string Server::Impl::StoreFault() {
@@ -242,7 +216,7 @@ void Server::Impl::HandleStatus(rpc::AdminHandlers::Done<rpc::StatusReport> done
     report.warnings.push_back(absl::StrCat("has a lossy or congested link to node ", peer.value()));
   }
   report.locality = options_.locality;
-  report.has_planner = node_->registry().enabled();
+  report.has_read_settings = node_->cluster_settings().known();
   const kv::NodeRecords records = node_->registry().records().value_or(kv::NodeRecords());
   for (const auto& [id, record] : records) {
     if (record.status == kv::NodeStatus::kDecommissioning) report.decommissioning.push_back(id);

@@ -7,7 +7,7 @@ if(TARGET steno)
     get_filename_component(stem ${path} NAME_WE)
     string(REPLACE "test_" "cluster_" name ${stem})
     set(python ${Python3_EXECUTABLE})
-    if(stem MATCHES "^test_(audit|backup_tablespaces|new_tables|quorum_loss|replication|run_as_owner|upgrade_guards)")
+    if(stem MATCHES "^test_(audit|new_tables|quorum_loss|replication|run_as_owner|upgrade_guards)")
       set(python ${STENO_DEBIAN_PYTHON}) # for psycopg2 and grpc
     endif()
     add_test(NAME ${name} COMMAND ${python} -B -m unittest ${stem}

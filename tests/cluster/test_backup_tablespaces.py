@@ -3,8 +3,6 @@
 import re
 import unittest
 
-import grpc
-
 from harness import cluster as c
 from test_backup import steno
 
@@ -66,12 +64,6 @@ class BackupTablespacesTest(unittest.TestCase):
         copy.sql("CREATE TABLESPACE later")
         self.assertEqual("t", copy.sql("SELECT oid > (SELECT oid FROM pg_database WHERE datname = 'tenant') "
                                        "FROM pg_tablespace WHERE spcname = 'later'"))
-
-    def test_the_command_of_an_earlier_release_is_refused(self):
-        all_keys = b"\x0a\x01\x04\x12\x01\xff"  # an ExportRequest, as release 0.4 sends it
-        with grpc.insecure_channel(self.source.nodes[0].rpc, [("grpc.enable_http_proxy", 0)]) as channel:
-            with self.assertRaisesRegex(grpc.RpcError, "only `steno backup` of release 0.5"):
-                channel.unary_unary("/steno.rpc.v1.Admin/Export")(all_keys, timeout=60)
 
     def test_unmet_regions_fail_unless_ignored(self):
         copy = self.new_cluster("us")

@@ -34,7 +34,7 @@ class LostNodeTest(unittest.TestCase):
                      "the gateway misses the node")
         # It may be one that cannot read what others would begin to write.
         with self.assertRaisesRegex(c.SqlError, f"node {old} is of an earlier release, or does not"):
-            self.cluster.sql("ALTER SYSTEM SET steno.format = 5")
+            self.cluster.sql("ALTER SYSTEM SET steno.format = 9")
         shutil.rmtree(lost.store)
         lost.start(f"--replace-after={REPLACE_AFTER_S}")
         self.cluster.wait_serving(lost)

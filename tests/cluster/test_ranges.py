@@ -129,17 +129,15 @@ class RangesTest(unittest.TestCase):
                           "AND a.attnum = i.indkey[0] AND a.atttypid = 'int4'::regtype "
                           "WHERE c.relnamespace = 'public'::regnamespace").split()
         self.assertTrue(tables)
-        with self.assertRaisesRegex(c.SqlError, "what its earlier release can read"):
-            node.sql(f"ALTER TABLE {tables[0]} SPLIT AT VALUES (2)")
         finalized = subprocess.run(
             [c.binary(), "cluster", "finalize", "--insecure", f"--host={node.rpc}"],
             capture_output=True, text=True, timeout=60, check=True).stdout
-        self.assertIn("the cluster writes format 8 from now on", finalized)
-        with self.assertRaisesRegex(c.SqlError, "can only be set to 8"):
+        self.assertIn("the cluster writes format 9 from now on", finalized)
+        with self.assertRaisesRegex(c.SqlError, "can only be set to 9"):
             node.sql("ALTER SYSTEM SET steno.format = 1")
         node.sql("ALTER SYSTEM RESET ALL")
-        self.assertEqual("8", node.sql("SHOW steno.format"))
-        c.wait_until(lambda: (node.store / "IDENTITY").read_bytes()[8] == 6, 30,
+        self.assertEqual("9", node.sql("SHOW steno.format"))
+        c.wait_until(lambda: (node.store / "IDENTITY").read_bytes()[8] == 7, 30,
                      "a store that earlier programs refuse")
         for table in tables:
             node.sql(f"ALTER TABLE {table} SPLIT AT VALUES (2), (100)")

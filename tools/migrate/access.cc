@@ -140,7 +140,7 @@ constexpr char kStructure[] = R"(
        AND oid NOT IN (SELECT objid FROM pg_depend
                         WHERE classid = 'pg_proc'::regclass AND deptype = 'e'))";
 
-// What release 0.4 does not record. A description that covers it has the line kHasDetails.
+// A line of every description: migrations that release 0.5 began have recorded its fingerprint.
 constexpr char kHasDetails[] = "with types, options and all privileges";
 constexpr char kStructureDetails[] = R"(
     WITH n AS (SELECT * FROM pg_namespace
@@ -285,14 +285,11 @@ absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source
 }
 
 // Without the database's settings, which the report asks the user to set.
-absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target,
-                                                        const std::set<std::string>& recorded) {
+absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
   ASSIGN_OR_RETURN(std::vector<std::string> lines, target.Column(kStructure));
-  if (recorded.empty() || recorded.contains(FingerprintOf(kHasDetails))) {
-    ASSIGN_OR_RETURN(const auto details, target.Column(kStructureDetails));
-    lines.insert(lines.end(), details.begin(), details.end());
-    lines.emplace_back(kHasDetails);
-  }
+  ASSIGN_OR_RETURN(const auto details, target.Column(kStructureDetails));
+  lines.insert(lines.end(), details.begin(), details.end());
+  lines.emplace_back(kHasDetails);
   ASSIGN_OR_RETURN(lines.emplace_back(), target.Value(kDatabasePrivileges));
   ASSIGN_OR_RETURN(const Rows allowed, target.Select(kAllowed));
   lines.reserve(lines.size() + allowed.size());

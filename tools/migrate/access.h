@@ -1,7 +1,6 @@
 // The part of access control that pg_dump leaves out, and the check that no access was widened.
 #pragma once
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -30,8 +29,7 @@ absl::StatusOr<std::vector<Finding>> FindWidenedMemberships(Database& source, Da
 // Returns lines that change if the owner, privileges or settings of the source database do.
 absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source);
 // Returns lines that change if the target's objects or privileges do. Unlike pg_dump, it sees the
-// session's open transaction. Given the fingerprints of an earlier description, it covers the same.
-absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target,
-                                                        const std::set<std::string>& recorded = {});
+// session's open transaction.
+absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target);
 
 }  // namespace steno::migrate

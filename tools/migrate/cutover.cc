@@ -133,7 +133,7 @@ absl::Status Cutover::SyncLargeObjects(const LargeObjects& there) {
 }
 
 absl::StatusOr<bool> Cutover::CompareSchemas(const std::vector<std::string>& statements) {
-  ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_, publication_.state().target));
+  ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
   ASSIGN_OR_RETURN(auto there, DescribeSourceDatabase(source_));
   // This setting is a common way to stop the application's writes.
   std::erase_if(there, [this](const std::string& line) {
@@ -146,9 +146,7 @@ absl::StatusOr<bool> Cutover::CompareSchemas(const std::vector<std::string>& sta
   const bool same_target = IsUnchanged("Steno's", "the copy", publication_.state().target, here);
   ASSIGN_OR_RETURN(const auto widened, FindWidenedAccess(source_, target_));
   PrintFindings("These allow more than at the source:", widened);
-  // Release 0.3 did not copy owners and privileges.
-  const bool same_access = widened.empty() || publication_.state().target.empty();
-  return (same_source && same_target && same_access) || options_.accept_schema_changes;
+  return (same_source && same_target && widened.empty()) || options_.accept_schema_changes;
 }
 
 absl::Status Cutover::SchemaRefusal() const {

@@ -135,11 +135,6 @@ absl::StatusOr<std::optional<WriteBlock::Writer>> WriteBlock::FindWriter() {
 
 bool IsUnchanged(std::string_view whose, std::string_view since,
                  const std::set<std::string>& recorded, const std::vector<std::string>& parts) {
-  if (recorded.empty()) {
-    fmt::print("{} schema is not compared, because an earlier release began this migration.\n",
-               whose);
-    return true;
-  }
   std::set<std::string> gone = recorded;
   std::vector<Finding> changes;
   for (const std::string& part : parts) {

@@ -15,7 +15,6 @@
 namespace steno::migrate {
 namespace {
 
-// The comment of release 0.3 begins with it.
 constexpr std::string_view kLeftOutHeading = "Used by steno migrate. Tables left out:\n";
 
 }  // namespace

@@ -14,11 +14,11 @@ namespace steno::migrate {
 struct MigrationState {
   enum class Phase { kFollowing, kSubscribing, kVerified };
   Phase phase = Phase::kFollowing;
-  // Fingerprints of the schema's statements. Empty if release 0.3 began the migration.
+  // Fingerprints of the schema's statements.
   std::set<std::string> schema;
   // Fingerprints of the statements that the cutover runs.
   std::set<std::string> deferred;
-  // Fingerprints of DescribeTarget after the copy of the schema. Empty like `schema`.
+  // Fingerprints of DescribeTarget after the copy of the schema.
   std::set<std::string> target;
   // A cutover has begun to copy large objects, so the target's are copies of the source's.
   bool has_large_objects = false;

@@ -99,7 +99,7 @@ class ReverseCutover {
   absl::StatusOr<bool> CompareSchemas() {
     const MigrationState& state = publication_.state();
     ASSIGN_OR_RETURN(const auto there, DumpSchema(source_, options_.from));
-    ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_, state.target));
+    ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
     const bool same_source = IsUnchanged("The source's", "the cutover", state.schema, there);
     return IsUnchanged("Steno's", "the cutover", state.target, here) && same_source;
   }

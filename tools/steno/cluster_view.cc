@@ -46,10 +46,8 @@ health::ReplicaReport ReplicaReportOf(const rpc::RangeReport& range) {
       .voters_current = range.voters_current,
       .voters_wanted = range.voters_wanted};
   if (!report.descriptor.replicas.empty()) return report;
-  // Release 0.2 reports only the nodes.
+  // The replica waits for a snapshot.
   report.descriptor.id = kv::RangeId(range.range_id);
-  for (const kv::NodeId node : range.nodes)
-    report.descriptor.replicas.push_back({.node = node, .id = {}});
   return report;
 }
 
@@ -239,11 +237,6 @@ std::vector<std::string> ClusterView::Problems() const {
   return out;
 }
 
-bool ClusterView::HasPlanner() const {
-  return std::ranges::any_of(
-      nodes, [](const NodeView& node) { return node.report.ok() && node.report->has_planner; });
-}
-
 std::set<kv::NodeId> ClusterView::Decommissioning() const {
   std::set<kv::NodeId> leaving;
   for (const NodeView& node : nodes) {
@@ -265,33 +258,23 @@ std::string ClusterView::WhyNotDecommission(std::set<kv::NodeId> leaving) const 
       static_cast<uint32_t>(std::ranges::count_if(nodes, [&](const NodeView& node) {
         return node.report.ok() && !leaving.contains(node.node);
       }));
-  const bool has_planner = HasPlanner();
   const health::ClusterHealth health = Health();
   for (const health::RangeHealth& range : health.ranges) {
     const uint64_t id = range.descriptor.id.value();
-    if (range.is_unavailable() && !has_planner) {
-      return absl::StrCat("no node serves range ", id, ", so its replicas are not known");
-    }
     const auto& replicas = range.descriptor.replicas;
     const auto replica = std::ranges::find_if(
         replicas, [&](const auto& one) { return !one.non_voter && leaving.contains(one.node); });
     if (replica != replicas.end()) {
       if (std::string why = WhyRegionsLackNodes(*this, range, leaving); !why.empty()) return why;
     }
-    if (replica == replicas.end() || (has_planner && staying >= range.NodesNeeded())) continue;
+    if (replica == replicas.end() || staying >= range.NodesNeeded()) continue;
     // The failure of either of two nodes is an outage, so one alone is no less available.
     const bool is_one_of_two = nodes.size() == 2 && staying == 1 && replicas.size() <= 2 &&
                                range.descriptor.replication_factor == 0 && !range.is_unavailable();
-    if (has_planner && is_one_of_two) continue;
-    const std::string holds =
-        absl::StrCat("node ", replica->node.value(), " has a replica of range ", id);
-    if (!has_planner) {
-      return holds +
-             ". Until steno cluster finalize, replicas move only off a node that has been "
-             "unreachable for --replace-after, and only if there is a spare node";
-    }
-    return absl::StrCat(holds, ", which needs ", range.NodesNeeded(), " replicas, but only ",
-                        staying, " running nodes would remain. Add a node first");
+    if (is_one_of_two) continue;
+    return absl::StrCat("node ", replica->node.value(), " has a replica of range ", id,
+                        ", which needs ", range.NodesNeeded(), " replicas, but only ", staying,
+                        " running nodes would remain. Add a node first");
   }
   return WhyTablespaceNeedsNodes(*this, health, leaving);
 }

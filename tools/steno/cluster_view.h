@@ -31,8 +31,6 @@ struct ClusterView {
   // A line for each thing that an operator has to see to, with what to do if that is known. Ranges
   // that have the same problem share a line. Empty: all is well.
   std::vector<std::string> Problems() const;
-  // Whether the cluster can move replicas off a node by itself.
-  bool HasPlanner() const;
   std::set<kv::NodeId> Decommissioning() const;
   // How many ranges have a replica on the node.
   size_t ReplicasOn(kv::NodeId node) const;

@@ -22,7 +22,6 @@
 #include "net/rpc/rpc.h"
 #include "shell/copy_data.h"
 #include "steno/backup_flags.h"
-#include "steno/cluster_view.h"
 #include "steno/command.h"
 #include "steno/restore_database.h"
 #include "steno/sql_address.h"
@@ -219,22 +218,6 @@ int RestoreOneDatabase(const BackupFlags& flags, backup::Place* place, const bac
   return 0;
 }
 
-// Returns the highest cluster format that all nodes read. Releases up to 0.4 would take any backup;
-// later ones check for themselves.
-absl::StatusOr<int64_t> AskFormatMax(const HostFlags& host) {
-  constexpr std::pair<std::string_view, int64_t> kReleases[] = {
-      {"0.1.", 1}, {"0.2.", 5}, {"0.3.", 6}, {"0.4.", 7}};
-  ASSIGN_OR_RETURN(const ClusterView cluster, AskCluster(host.host, host.certificates()));
-  int64_t format_max = INT64_MAX;
-  for (const NodeView& node : cluster.nodes) {
-    for (const auto& [release, format] : kReleases) {
-      if (node.report.ok() && node.report->version.starts_with(release))
-        format_max = std::min(format_max, format);
-    }
-  }
-  return format_max;
-}
-
 int Restore(const BackupFlags& flags) {
   constexpr char kCommand[] = "restore";
   std::optional<kv::Timestamp> at;
@@ -263,8 +246,6 @@ int Restore(const BackupFlags& flags) {
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
   if (!flags.database.empty()) return RestoreOneDatabase(flags, place->get(), *chain, &progress);
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
-  const auto format_max = AskFormatMax(flags.host);
-  if (!format_max.ok()) return Fail(kCommand, format_max.status());
   std::vector<std::string> remarks;
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,
@@ -276,9 +257,7 @@ int Restore(const BackupFlags& flags) {
         return sent;
       },
       [&](int64_t bytes) { progress.Add(bytes); },
-      {.format_max = *format_max,
-       .ignores_placement = flags.ignores_placement,
-       .remarks = &remarks});
+      {.ignores_placement = flags.ignores_placement, .remarks = &remarks});
   if (!status.ok()) return Fail(kCommand, status);
   for (const std::string& remark : remarks) fmt::print(stderr, "steno restore: {}\n", remark);
   std::puts(fmt::format("restored as of {}", backup::FormatTime(chain->at)).c_str());

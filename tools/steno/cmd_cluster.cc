@@ -21,16 +21,14 @@ int Fail(const std::string& why) {
 
 // Why a node may not be able to read what others would begin to write. Empty: all can.
 std::string WhyNotFinalize(const ClusterView& cluster) {
-  const std::string* version = nullptr;
   for (const NodeView& node : cluster.nodes) {
     if (!node.report.ok()) {
       return fmt::format("node {} at {} does not answer: start it, or see steno node decommission",
                          node.node.value(), node.address);
     }
-    if (version == nullptr) version = &node.report->version;
-    if (*version == node.report->version) continue;
-    return fmt::format("the nodes run different releases ({} and {}): upgrade all of them first",
-                       *version, node.report->version);
+    if (node.report->newest_format >= kv::kFormat.highest) continue;
+    return fmt::format("node {} at {} still runs release {}: upgrade all nodes first",
+                       node.node.value(), node.address, node.report->version);
   }
   return "";
 }

@@ -184,12 +184,11 @@ class Renewal {
 };
 
 // Makes the lock last for its time to live even if the session ends, as when its node stops.
-// Returns false if the node's release cannot do that.
+// Returns false if the statement fails.
 bool KeepBeyondSession(shell::Connection* connection) {
   shell::Table table;
   std::string error;
-  return connection->Select("SELECT current_setting('steno.keep_locks')", &table, &error) &&
-         connection->Select("SELECT set_config('steno.keep_locks', 'on', false)", &table, &error);
+  return connection->Select("SELECT set_config('steno.keep_locks', 'on', false)", &table, &error);
 }
 
 // Waits until the command ends or has to be killed. Returns nothing if the lock was lost.

@@ -32,8 +32,8 @@ absl::StatusOr<std::vector<cluster::ReportedReplica>> ReportedReplicasOf(const N
                           ? range::RangeDescriptor()
                           : range::RangeDescriptor::Decode(range.encoded_descriptor);
     if (!descriptor.has_value()) {
-      return absl::FailedPreconditionError(
-          fmt::format("node {} runs an earlier release; upgrade it first", node.node.value()));
+      return absl::DataLossError(
+          fmt::format("node {} reports an unreadable range descriptor", node.node.value()));
     }
     replicas.push_back({.range = kv::RangeId(range.range_id),
                         .descriptor = *std::move(descriptor),

@@ -33,7 +33,10 @@ bool IsMember(const ClusterView& cluster, kv::NodeId node) {
 
 // A node that has joined no cluster, or has restarted without a quorum, knows few others or none.
 absl::Status CheckKnowsMembers(const ClusterView& cluster) {
-  if (cluster.HasPlanner() || !cluster.Health().HasLostCatalog()) return absl::OkStatus();
+  const bool has_read_settings = std::ranges::any_of(cluster.nodes, [](const NodeView& node) {
+    return node.report.ok() && node.report->has_read_settings;
+  });
+  if (has_read_settings || !cluster.Health().HasLostCatalog()) return absl::OkStatus();
   return absl::UnavailableError(
       "the cluster's nodes are not known, because the node that was asked reaches no quorum");
 }
@@ -202,12 +205,9 @@ int Decommission(const HostFlags& flags, const DecommissionOptions& options) {
     const absl::Status status = client.Decommission(node, options.cancel);
     if (!status.ok()) return Refuse(std::string(status.message()));
     holds_replicas = holds_replicas || cluster->ReplicasOn(node) > 0;
-    fmt::print("node {} is {}\n", node.value(),
-               options.cancel          ? "active"
-               : cluster->HasPlanner() ? "decommissioning"
-                                       : "decommissioned");
+    fmt::print("node {} is {}\n", node.value(), options.cancel ? "active" : "decommissioning");
   }
-  if (options.cancel || !cluster->HasPlanner()) return 0;
+  if (options.cancel) return 0;
   // Removing an empty node takes only a moment.
   if (options.wait || !holds_replicas)
     return WaitUntilRemoved(*cluster, nodes, flags.certificates());

@@ -46,7 +46,6 @@ KeyNames KeyNames::Ask(const ClusterView& cluster, const rpc::Certificates& cert
   }
   for (const NodeView& node : cluster.nodes) {
     if (keys.empty() || !HasCatalog(node)) continue;
-    // Nodes of earlier releases do not have the call.
     const auto names = rpc::AdminClient(node.address, kNameKeysMsMax, certificates).NameKeys(keys);
     if (!names.ok() || names->size() != keys.size()) continue;
     for (size_t i = 0; i < keys.size(); ++i) {

@@ -15,24 +15,11 @@ namespace steno::tool {
 namespace {
 
 bool SelectOwnNode(shell::Connection* connection, shell::Table* nodes, std::string* error) {
-  const auto query = [](std::string_view schema) {
-    return fmt::format(
-        "SELECT inter_node_address FROM {}.nodes WHERE node & {} = pg_backend_pid() >> {} "
-        "ORDER BY node DESC",
-        schema, sql::kNodeMask, sql::kSessionBits);
-  };
-  if (connection->Select(query("pg_steno"), nodes, error)) return true;
-  // Release 0.4 has no pg_steno, and there a user's relation steno.nodes hides the built-in one.
-  shell::Table hiding;
-  if (!connection->Select("BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY; "
-                          "SELECT 1 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace "
-                          "WHERE nspname = 'steno' AND relname = 'nodes'",
-                          &hiding, error)) {
-    return false;
-  }
-  if (hiding.rows.empty()) return connection->Select(query("steno") + "; COMMIT", nodes, error);
-  *error = "a user's relation steno.nodes hides the built-in one in this database";
-  return false;
+  return connection->Select(
+      fmt::format("SELECT inter_node_address FROM pg_steno.nodes "
+                  "WHERE node & {} = pg_backend_pid() >> {} ORDER BY node DESC",
+                  sql::kNodeMask, sql::kSessionBits),
+      nodes, error);
 }
 
 // Asks for GSS encryption, which a node declines with one byte. PQping would go on to name a role,

@@ -82,10 +82,6 @@ constexpr char kHasDefaultPrivileges[] =
 constexpr char kTableOfAnotherRole[] =
     "SELECT 1 FROM pg_class WHERE relkind = 'r' AND pg_get_userbyid(relowner) <> 'root' LIMIT 1";
 
-// Nodes of older releases lack the setting.
-constexpr char kCanExcludeOwner[] =
-    "SELECT 1 FROM pg_settings WHERE name = 'steno.superusers_only' AND vartype = 'bool'";
-
 // pg_dump enables row security after the rows, and the owner's expressions run before that.
 constexpr char kHideRowsFromDatabaseOwner[] = R"(
     SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', c.oid::regclass)
@@ -307,8 +303,6 @@ absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string&
 // constraints. Adds the statement that lets it in to `access`.
 absl::Status ExcludeOwner(migrate::Database& cluster, const std::string& name,
                           std::vector<std::string>* access) {
-  ASSIGN_OR_RETURN(const std::string is_supported, cluster.Value(kCanExcludeOwner));
-  if (is_supported.empty()) return absl::OkStatus();
   access->push_back("ALTER DATABASE " + name + " RESET steno.superusers_only");
   return cluster.Run("ALTER DATABASE " + name + " SET steno.superusers_only = on");
 }

@@ -123,12 +123,7 @@ absl::Status AdminClient::Recover(const RecoverStep& step) {
   rep_->SetDeadline(&context);
   v1::RecoverRequest request;
   request.set_commit_range(step.commit_range.value());
-  if (step.adopt.size() == 1) {
-    request.set_adopt(step.adopt.front());
-  } else if (!step.adopt.empty()) {
-    request.set_adopt("pieces");
-    request.mutable_adopt_pieces()->Assign(step.adopt.begin(), step.adopt.end());
-  }
+  request.mutable_adopt_pieces()->Assign(step.adopt.begin(), step.adopt.end());
   for (const kv::NodeId node : step.lost_nodes) request.add_lost_nodes(node.value());
   v1::RecoverResponse response;
   return Explain(rep_->stub->Recover(&context, request, &response));

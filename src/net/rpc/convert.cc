@@ -29,7 +29,7 @@ void ToProto(const StatusReport& from, v1::StatusResponse* to) {
   to->set_sessions(from.sessions);
   to->set_expected_nodes(from.expected_nodes);
   to->set_locality(from.locality);
-  to->set_has_planner(from.has_planner);
+  to->set_has_read_settings(from.has_read_settings);
   for (kv::NodeId node : from.decommissioning) to->add_decommissioning(node.value());
   for (const std::string& warning : from.warnings) to->add_warnings(warning);
   for (const PeerReport& peer : from.peers) {
@@ -70,7 +70,7 @@ StatusReport FromProto(const v1::StatusResponse& from) {
   to.sessions = from.sessions();
   to.expected_nodes = from.expected_nodes();
   to.locality = from.locality();
-  to.has_planner = from.has_planner();
+  to.has_read_settings = from.has_read_settings();
   for (uint32_t node : from.decommissioning()) to.decommissioning.emplace_back(node);
   to.warnings.assign(from.warnings().begin(), from.warnings().end());
   for (const v1::PeerStatus& peer : from.peers()) {

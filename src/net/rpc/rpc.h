@@ -104,7 +104,7 @@ struct RangeReport {
   uint32_t voters_current = 0;
   uint32_t voters_wanted = 0;
   std::vector<kv::NodeId> nodes;        // with a replica
-  std::string encoded_descriptor = {};  // empty from release 0.2
+  std::string encoded_descriptor = {};  // empty while it waits for a snapshot
   uint64_t last_index = 0;
 };
 struct StatusReport {
@@ -117,7 +117,7 @@ struct StatusReport {
   int64_t sessions = 0;
   uint32_t expected_nodes = 0;  // known or to be joined, this one included
   std::string locality;
-  bool has_planner = false;
+  bool has_read_settings = false;
   std::vector<kv::NodeId> decommissioning;
   std::vector<std::string> warnings;
   int64_t newest_format = 0;  // that it reads; 0 from release 0.5 and earlier

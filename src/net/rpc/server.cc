@@ -14,8 +14,6 @@
 #include "absl/time/clock.h"
 #include "base/log.h"
 #include "base/status_macros.h"
-#include "kv/api/tablespace_records.h"
-#include "kv/api/versions.h"
 #include "net/rpc/convert.h"
 #include "net/rpc/lent_sockets.h"
 #include "net/rpc/rpc.h"
@@ -40,17 +38,6 @@ constexpr char kFirstOfTls = 0x16;
 constexpr size_t kSilentMax = 32;
 // For the first byte, and again for the handshake. The caller may be far away or busy.
 constexpr int kHandshakeMsMax = 5'000;
-
-// Every chain of backups with a tablespace has its record, and reads that before any row.
-bool HasNamedTablespace(const kv::ExportPage& page) {
-  const kv::Span records{kv::TablespaceRecordKey(kv::kDefaultTablespace + 1),
-                         kv::TablespaceRecordKey(UINT32_MAX)};
-  kv::VersionReader reader(page.versions);
-  for (kv::KeyVersion version; reader.Next(&version) && version.key < records.end;) {
-    if (records.Contains(version.key)) return true;
-  }
-  return false;
-}
 
 // Decides who may call, and keeps the connections of those who may.
 struct Gate {
@@ -192,25 +179,19 @@ class AdminService : public v1::Admin::CallbackService {
                                    v1::ExportResponse* response) override {
     if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-    handlers_.export_page(
-        {.span = {request->start(), request->end()},
-         .after = kv::Timestamp(request->after()),
-         .upto = kv::Timestamp(request->upto())},
-        [=](absl::StatusOr<ExportAnswer> answer) {
-          if (answer.ok() && !request->knows_tablespaces() && HasNamedTablespace(answer->page)) {
-            answer = absl::FailedPreconditionError(
-                "the cluster has tablespaces, which only `steno backup` of release 0.5 or later "
-                "backs up");
-          }
-          if (answer.ok()) {
-            response->set_upto(answer->upto.raw());
-            response->set_settled(answer->settled.raw());
-            response->set_versions(std::move(answer->page.versions));
-            response->set_resume(answer->page.resume.value_or(""));
-            response->set_cleared(answer->page.cleared.raw());
-          }
-          reactor->Finish(ToGrpc(answer.status()));
-        });
+    handlers_.export_page({.span = {request->start(), request->end()},
+                           .after = kv::Timestamp(request->after()),
+                           .upto = kv::Timestamp(request->upto())},
+                          [=](absl::StatusOr<ExportAnswer> answer) {
+                            if (answer.ok()) {
+                              response->set_upto(answer->upto.raw());
+                              response->set_settled(answer->settled.raw());
+                              response->set_versions(std::move(answer->page.versions));
+                              response->set_resume(answer->page.resume.value_or(""));
+                              response->set_cleared(answer->page.cleared.raw());
+                            }
+                            reactor->Finish(ToGrpc(answer.status()));
+                          });
     return reactor;
   }
   grpc::ServerUnaryReactor* RetentionHorizon(grpc::CallbackServerContext* context,

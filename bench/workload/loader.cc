@@ -112,7 +112,7 @@ absl::Status DropTables(const Scenario& scenario, Session& session) {
 
 absl::Status CreateTables(const Scenario& scenario, const std::vector<std::string>& tablespaces,
                           Session& session) {
-  // Steno may ignore an unknown name in a TABLESPACE clause.
+  // Checked first, so that a wrong name leaves no partial schema.
   for (const std::string& name : tablespaces) {
     ASSIGN_OR_RETURN(
         const Rows found,

@@ -59,21 +59,11 @@ class TablespacesTest(unittest.TestCase):
             "SELECT voters, voter_regions, non_voters, violation FROM steno.ranges "
             "WHERE tablespace = 'shown'"))
 
-    def test_an_unknown_name_fails_only_near_regions(self):
-        typo = "CREATE TABLE IF NOT EXISTS {} (id int) TABLESPACE bonud"
-        self.succeeds("CREATE ROLE app", "GRANT CREATE ON SCHEMA public TO app")
-        self.assertIn("WARNING:  01000", self.client.run(typo.format("first")))
-        self.succeeds("CREATE TABLESPACE bound WITH (regions = 'a, b, c')")
-        self.assertIn("42704", self.client.run(typo.format("second")))
-        self.succeeds("SET ROLE app")
-        self.assertIn("WARNING:  01000", self.client.run(typo.format("second")))
-        self.succeeds("RESET ROLE", "CREATE TABLE inside (id int) TABLESPACE bound", "SET ROLE app")
-        self.assertIn("42704", self.client.run(typo.format("third")))
-        self.succeeds("SET default_tablespace = bonud")
-        self.assertIn("42704", self.client.run("CREATE TABLE third (id int)"))
-        self.succeeds("RESET ROLE", "ALTER TABLESPACE bound OWNER TO app", "SET ROLE app")
+    def test_its_owner_cannot_change_regions(self) -> None:
+        self.succeeds("CREATE ROLE app", "CREATE TABLESPACE bound WITH (regions = 'a, b, c')",
+                      "ALTER TABLESPACE bound OWNER TO app", "SET ROLE app")
         self.assertIn("42501", self.client.run("ALTER TABLESPACE bound RESET (regions)"))
-        self.succeeds("RESET ROLE", "DROP TABLE inside", "DROP TABLESPACE bound")
+        self.succeeds("RESET ROLE", "DROP TABLESPACE bound")
 
     def test_its_size_needs_a_privilege(self) -> None:
         size = "SELECT pg_tablespace_size('sized')"

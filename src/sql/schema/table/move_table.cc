@@ -70,15 +70,16 @@ Task<SqlStatus> MoveOwnedSequences(const TableDescriptor* table, SchemaContext* 
 
 Task<SqlStatus> SetTablespaceOfTable(std::string name, TableDescriptor* table,
                                      SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto to, co_await ResolveTablespace(std::move(name), context));
-  if (!to.has_value() || *to == table->tablespace) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceId to,
+                      co_await ResolveTablespace(std::move(name), context));
+  if (to == table->tablespace) co_return SqlStatus();
   if (IsTemporary(table->id)) {
     context->notice("NOTICE",
                     errors::Make("00000", "TABLESPACE has no effect on a temporary table"));
     co_return SqlStatus();
   }
   const TableDescriptor before = *table;
-  table->tablespace = *to;
+  table->tablespace = to;
   if (!table->is_partitioned()) {
     std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
     CO_RETURN_IF_ERROR(co_await RewriteTable(&before, table, std::move(same), context));

@@ -2,8 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <set>
+#include <optional>
 #include <utility>
 
 #include "sql/catalog/objects/tablespaces.h"
@@ -15,45 +14,17 @@
 namespace steno::sql {
 namespace {
 
-using MaybeTablespace = SqlResult<std::optional<kv::TablespaceId>>;
-
 bool MayCreateInTablespace(const Roles& roles, DescriptorId role, const Tablespace& tablespace) {
   const Roles::Held held = roles.HeldBy(role, tablespace.owner, tablespace.privileges());
   return (held.granted & privilege::kCreate) != 0;
 }
 
-// Whether the user or the current database has to do with a tablespace that has `regions`.
-Task<SqlResult<bool>> IsNearDomiciledRows(SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Tablespaces all, co_await ReadTablespaces(context->txn));
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  std::set<kv::TablespaceId> domiciled;
-  for (const auto& [id, tablespace] : all) {
-    if (EffectiveGoal(all, id).regions.empty()) continue;
-    if (MayCreateInTablespace(*roles, context->scope.user, tablespace)) co_return true;
-    domiciled.insert(id);
-  }
-  if (domiciled.empty()) co_return false;
-  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
-                                              context->txn, Catalog::Dependence::kNone));
-  const DescriptorId database = context->scope.database_id;
-  const auto is_domiciled = [&](const auto& one) {
-    return one->database_id == database && domiciled.contains(one->tablespace);
-  };
-  co_return domiciled.contains(TablespaceOfDatabase(*catalog, database)) ||
-      std::ranges::any_of(catalog->tables, is_domiciled) ||
-      std::ranges::any_of(catalog->sequences, is_domiciled);
-}
-
-Task<MaybeTablespace> FindOrIgnoreTablespace(std::string name, kv::LockStrength lock,
-                                             SchemaContext* context) {
-  if (name == kDefaultTablespaceName) co_return std::optional(kv::kDefaultTablespace);
-  SqlError missing = errors::UndefinedObject("tablespace", name);
+Task<SqlResult<kv::TablespaceId>> LookUpTablespace(std::string name, kv::LockStrength lock,
+                                                   SchemaContext* context) {
+  if (name == kDefaultTablespaceName) co_return kv::kDefaultTablespace;
   CO_ASSIGN_OR_RETURN(const auto id, co_await FindTablespaceId(context->txn, name, lock));
-  if (id.has_value()) co_return id;
-  CO_ASSIGN_OR_RETURN(const bool is_error, co_await IsNearDomiciledRows(context));
-  if (is_error) co_return missing;
-  context->notice("WARNING", errors::Make("01000", missing.message + ", and is ignored"));
-  co_return std::optional<kv::TablespaceId>();
+  if (!id.has_value()) co_return errors::UndefinedObject("tablespace", name);
+  co_return *id;
 }
 
 Task<SqlStatus> CheckTakesTables(kv::TablespaceId id, SchemaContext* context) {
@@ -84,16 +55,11 @@ constexpr kv::LockStrength kKeepsTablespace = kv::LockStrength::kShared;
 
 }  // namespace
 
-Task<MaybeTablespace> LookUpTablespace(std::string name, SchemaContext* context) {
-  return FindOrIgnoreTablespace(std::move(name), kv::LockStrength::kNone, context);
-}
-
-Task<MaybeTablespace> ResolveTablespace(std::string name, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto id,
-                      co_await FindOrIgnoreTablespace(name, kKeepsTablespace, context));
-  if (!id.has_value()) co_return id;
+Task<SqlResult<kv::TablespaceId>> ResolveTablespace(std::string name, SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceId id,
+                      co_await LookUpTablespace(name, kKeepsTablespace, context));
   CO_ASSIGN_OR_RETURN(const kv::TablespaceId usual, co_await TablespaceOfCurrentDatabase(context));
-  if (*id != usual) CO_RETURN_IF_ERROR(co_await CheckTakesTables(*id, context));
+  if (id != usual) CO_RETURN_IF_ERROR(co_await CheckTakesTables(id, context));
   co_return id;
 }
 
@@ -101,11 +67,10 @@ Task<SqlResult<kv::TablespaceId>> ResolveTablespaceOfDatabase(std::string name,
                                                               kv::TablespaceId present,
                                                               SchemaContext* context) {
   if (name.empty()) co_return present;
-  CO_ASSIGN_OR_RETURN(const auto id,
-                      co_await FindTablespaceId(context->txn, name, kKeepsTablespace));
-  if (!id.has_value()) co_return errors::UndefinedObject("tablespace", name);
-  if (*id != present) CO_RETURN_IF_ERROR(co_await CheckTakesTables(*id, context));
-  co_return *id;
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceId id,
+                      co_await LookUpTablespace(name, kKeepsTablespace, context));
+  if (id != present) CO_RETURN_IF_ERROR(co_await CheckTakesTables(id, context));
+  co_return id;
 }
 
 Task<SqlResult<kv::TablespaceId>> TablespaceOfCurrentDatabase(SchemaContext* context) {
@@ -122,33 +87,30 @@ Task<SqlResult<kv::TablespaceId>> TablespaceOfNewTable(std::string clause,
                                                        SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const kv::TablespaceId usual, co_await TablespaceOfCurrentDatabase(context));
   if (!clause.empty() && context->host->creates_temporary()) {
-    CO_ASSIGN_OR_RETURN(const auto named, co_await LookUpTablespace(clause, context));
-    if (named.value_or(usual) != usual) {
+    CO_ASSIGN_OR_RETURN(const kv::TablespaceId named,
+                        co_await LookUpTablespace(clause, kv::LockStrength::kNone, context));
+    if (named != usual) {
       context->notice("NOTICE",
                       errors::Make("00000", "TABLESPACE has no effect on a temporary table")
                           .WithDetail("Its rows stay on the node of this session."));
     }
   }
   if (context->host->creates_temporary()) co_return usual;
-  if (!clause.empty()) {
-    CO_ASSIGN_OR_RETURN(const auto named, co_await ResolveTablespace(clause, context));
-    if (named.has_value()) co_return *named;
-  }
+  if (!clause.empty()) co_return co_await ResolveTablespace(clause, context);
   if (parent != nullptr && parent->tablespace != usual) {
     CO_RETURN_IF_ERROR(co_await CheckTakesTables(parent->tablespace, context));
     co_return parent->tablespace;
   }
   if (context->default_tablespace.empty()) co_return usual;
-  CO_ASSIGN_OR_RETURN(const auto set,
-                      co_await ResolveTablespace(context->default_tablespace, context));
-  co_return set.value_or(usual);
+  co_return co_await ResolveTablespace(context->default_tablespace, context);
 }
 
 Task<SqlStatus> CheckTablespaceOfIndex(std::string clause, kv::TablespaceId of_table,
                                        SchemaContext* context) {
   if (clause.empty()) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(const auto named, co_await LookUpTablespace(clause, context));
-  if (named.value_or(of_table) == of_table) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceId named,
+                      co_await LookUpTablespace(clause, kv::LockStrength::kNone, context));
+  if (named == of_table) co_return SqlStatus();
   context->notice("NOTICE", errors::Make("00000", "TABLESPACE has no effect on an index")
                                 .WithDetail("An index is always in the tablespace of its table."));
   co_return SqlStatus();

@@ -40,7 +40,6 @@ class DefinitionsTest(Psycopg3Test):
                 aliased + "ALTER TABLE p DROP y": None,
                 aliased + "ALTER TABLE c DROP i; ALTER TABLE p DROP x":
                 "column aliases in policy k on table p may now name other columns",
-                "CREATE MATERIALIZED VIEW m AS SELECT 1; TRUNCATE m": 'truncating materialized view "m"',
                 keys_off + "CREATE TABLE c (a int REFERENCES p)":
                 'foreign key "c_a_fkey" is not enforced for changes to "p"',
                 emptied + "CREATE TEMP TABLE c (a int REFERENCES p)":

@@ -84,10 +84,8 @@ Task<SqlResult<std::vector<TableDescriptor>>> TablesToTruncate(
                              "cannot truncate only a partitioned table");
     }
     if (table->is_materialized_view()) {
-      context->notice(
-          "WARNING",
-          errors::Make("01000", fmt::format("truncating materialized view \"{}\"", table->name))
-              .WithDetail("It stays empty until it is refreshed. PostgreSQL refuses this."));
+      co_return errors::Make(sqlstate::kWrongObjectType,
+                             fmt::format("\"{}\" is not a table", table->name));
     }
     SqlStatus added = co_await AddWithPartitions(*std::move(table), &known, &tables, context);
     CO_RETURN_IF_ERROR(added);

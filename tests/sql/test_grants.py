@@ -34,6 +34,11 @@ class GrantsTest(unittest.TestCase):
         self.assertEqual(["2BP01"], self.run_in("defaultdb", "DROP OWNED BY ann", "DROP ROLE ann"))
         self.assertEqual([], self.run_in("defaultdb", "DROP DATABASE copy", "DROP ROLE ann"))
 
+    def test_a_role_cannot_copy_the_empty_database_of_another(self) -> None:
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER maker CREATEDB", "CREATE DATABASE bare"))
+        self.assertEqual(["42501"], self.run_in("defaultdb", "CREATE DATABASE d TEMPLATE bare", role="maker"))
+        self.assertEqual([], self.run_in("defaultdb", "CREATE DATABASE d TEMPLATE template1", role="maker"))
+
     def test_a_role_cannot_drop_the_policy_that_restricts_it(self):
         self.assertEqual([], self.run_in("defaultdb", "CREATE USER cy", "CREATE TABLE fenced ()",
                                          "CREATE POLICY fence ON fenced AS RESTRICTIVE TO cy USING (false)"))

@@ -337,11 +337,6 @@ class DatabaseCopy {
 
 }  // namespace
 
-bool HasObjects(const CatalogSnapshot& catalog, DescriptorId database) {
-  return SchemasOfDatabase(catalog, database).size() > 1 ||
-         !RelationsOfDatabase(catalog, database).empty();
-}
-
 Task<SqlResult<DescriptorId>> CopyDatabase(const CatalogSnapshot* catalog, DescriptorId source,
                                            kv::TablespaceId tablespace, SchemaContext* context) {
   DatabaseCopy copy(catalog, source, tablespace, context);

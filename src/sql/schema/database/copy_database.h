@@ -7,9 +7,6 @@
 
 namespace steno::sql {
 
-// Whether the database has relations, types or functions, or more than one schema.
-bool HasObjects(const CatalogSnapshot& catalog, DescriptorId database);
-
 // Writes all that the new database contains, and returns its id. The caller writes the database
 // itself. 0A000 if the source has publications, or rows that refer to objects by their OIDs.
 // What is in the source's tablespace goes to `tablespace`, and the rest stays in its own.

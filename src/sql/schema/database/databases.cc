@@ -191,17 +191,13 @@ Task<SqlResult<DescriptorId>> PutContents(const DatabaseOptions* options,
     co_return errors::Make(sqlstate::kInvalidCatalogName,
                            fmt::format("template database \"{}\" does not exist", name));
   }
-  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
-                                              context->txn, Catalog::Dependence::kNone));
-  const bool filled = HasObjects(*catalog, source->id);
   CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(source->id, 0, context));
   if (!owns && !IsTemplate(*source)) {
-    // Release 0.1 lets anybody name an empty database.
-    if (!filled && inherited == kv::kDefaultTablespace)
-      co_return co_await PutEmptyContents(context->db, context->txn);
     co_return errors::InsufficientPrivilege(
         fmt::format("permission denied to copy database \"{}\"", name));
   }
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
+                                              context->txn, Catalog::Dependence::kNone));
   // The copy is a snapshot, so other sessions of the template may stay.
   co_return co_await CopyDatabase(catalog.get(), source->id, *tablespace, context);
 }

@@ -57,7 +57,6 @@ class GrantsTest(unittest.TestCase):
                 (["01007"], "GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO bob"),
                 (["01007"], "GRANT CREATE ON SCHEMA pg_catalog TO bob"),
                 (["0LP01"], "GRANT INSERT ON TABLE s TO bob"),
-                (["0LP01"], "ALTER DEFAULT PRIVILEGES GRANT SELECT (n) ON TABLES TO bob"),
                 ([], "GRANT USAGE ON SCHEMA pg_catalog TO bob"),
                 ([], "REVOKE CREATE ON SCHEMA pg_catalog FROM PUBLIC"),
                 ([], "REVOKE ALL ON ALL FUNCTIONS IN SCHEMA public FROM PUBLIC"),

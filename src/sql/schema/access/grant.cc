@@ -494,11 +494,8 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
                                             SchemaContext* context) {
   const auto* grant = &ast::As<ast::GrantStatement>(*statement->grant);
   for (const ast::GrantStatement::Privilege& privilege : grant->privileges) {
-    if (privilege.columns.empty()) continue;
-    // PostgreSQL fails, but earlier releases accept the statement.
-    context->notice("WARNING",
-                    errors::Make(kInvalidGrant, "default privileges cannot be set for columns")
-                        .WithDetail("The privilege with a list of columns has no effect."));
+    if (!privilege.columns.empty())
+      co_return errors::Make(kInvalidGrant, "default privileges cannot be set for columns");
   }
   CO_ASSIGN_OR_RETURN(const ObjectClass object, ClassOf(*grant->object));
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));

@@ -181,14 +181,11 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
   return body;
 }
 
-bool IsBindable(const ast::Statement& statement, const Routine& routine) {
+bool IsBindable(const ast::Statement& statement) {
   using Kind = ast::StatementKind;
-  // In a string, release 0.3 accepts a MERGE of tables that are made later.
   return statement.kind == Kind::kSelect || statement.kind == Kind::kInsert ||
          statement.kind == Kind::kUpdate || statement.kind == Kind::kDelete ||
-         (statement.kind == Kind::kMerge &&
-          (routine.has_standard_body() ||
-           !ast::As<ast::MergeStatement>(statement).returning.empty()));
+         statement.kind == Kind::kMerge;
 }
 
 // The binder takes a target's alias that repeats its name for none.
@@ -218,7 +215,7 @@ SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody 
                                                 FieldSearch* search, CatalogView* view) {
   bool is_rewritten = false;
   for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement, routine)) continue;
+    if (!IsBindable(*one.statement)) continue;
     RepeatedAliasRemover().Look(*one.statement);
     NameLog log;
     BindOptions options = body.options;
@@ -268,7 +265,7 @@ SqlResult<StoredSql> RenameInWrittenBody(const Routine& routine, std::string_vie
   ASSIGN_OR_RETURN(const SqlBody body, ReadToSearch(routine, name, &search, settings, view));
   bool changed = false;
   for (const ParsedStatement& one : body.statements) {
-    if (body.is_polymorphic || !IsBindable(*one.statement, routine)) continue;
+    if (body.is_polymorphic || !IsBindable(*one.statement)) continue;
     const SqlResult<LogicalStatement> bound = BindStatement(*one.statement, body.options, view);
     // Its names may need another search path. The uses that were found before an error still count.
     if (!bound.has_value() && IsNeedsLoading(bound.error())) return bound.error();
@@ -309,7 +306,7 @@ SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
   ASSIGN_OR_RETURN(SqlBody body, ReadToSearch(plain, name, &search, settings, view));
   bool changed = false;
   for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement, routine)) continue;
+    if (!IsBindable(*one.statement)) continue;
     NameLog log;
     BindOptions options = body.options;
     options.names = &log;
@@ -327,7 +324,7 @@ SqlResult<bool> ShiftsAliasOfBody(const Routine& routine, std::string_view name,
   NameLog log;
   body.options.names = &log;
   for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement, routine)) continue;
+    if (!IsBindable(*one.statement)) continue;
     if (!IsLateBound(routine)) MarkStored(one.statement.get());
     RETURN_IF_ERROR(BindStatement(*one.statement, body.options, view));
   }
@@ -346,7 +343,7 @@ SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
       return errors::Make("42P13", "transaction statements are not allowed in a SQL function");
     }
     gives = false;
-    if (!IsBindable(*one.statement, routine)) continue;
+    if (!IsBindable(*one.statement)) continue;
     ASSIGN_OR_RETURN(const LogicalStatement statement,
                      BindStatement(*one.statement, body.options, view));
     gives = statement.returns_rows;

@@ -256,7 +256,8 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
   ASSIGN_OR_RETURN(ExprPtr by_user, ApplyUserCast(context, e, target, cast_context));
   if (by_user != nullptr) return by_user;
   const std::optional<Cast> cast = FindCast(e->type.id, target.id);
-  // Like the record that it was in release 0.3, a table's row converts to any composite type.
+  // A table's row converts to any composite type. PostgreSQL allows only a partition's parent, but
+  // stored views rely on the others.
   const bool like_record = IsOwnType(target.id) && IsOwnType(e->type.id) &&
                            RelationOfRowType(static_cast<uint32_t>(e->type.id)) != 0;
   if (!cast.has_value() || (cast->context > cast_context && !like_record)) return ExprPtr();

@@ -180,7 +180,8 @@ bool IsUntyped(const ast::Expr& e) {
   return type == ast::Literal::Type::kString || type == ast::Literal::Type::kNull;
 }
 
-// substring(x, $1, $2) and substring(x, '1', '2') take positions, as in release 0.2.
+// substring(x, $1, $2) and substring(x, '1', '2') take positions. PostgreSQL takes a pattern, but
+// a view stores such literals as they were written, and must keep its meaning.
 bool AreUntypedPositions(const ExprList& args) {
   if (args.size() != 3 || args[1]->type.id != TypeId::kUnknown ||
       args[2]->type.id != TypeId::kUnknown)

@@ -391,7 +391,7 @@ SqlResult<ExprList> PlaceArguments(BindContext& context, const ExprList& args,
   return values;
 }
 
-// If their own types select no function, the rows of tables count as records, as in release 0.3.
+// If their own types select no function, the rows of tables count as records: see TryCoerce.
 OverloadResult ResolveWithRows(std::vector<TypeId>* types,
                                const std::vector<std::span<const TypeId>>& lists) {
   const OverloadResult chosen = ResolveOverload(*types, lists);

@@ -75,7 +75,7 @@ class JsonObjectAgg : public JsonText {
     std::string key;
     SqlStatus scalar = AppendJsonKey(types_[0], args[0], *context.settings, &key);
     if (!scalar.has_value()) {
-      // The aggregates of release 0.3 take the text of any value as a key.
+      // PostgreSQL refuses such a key, but stored views rely on json_object_agg taking its text.
       if (kSkipsNulls || kUniqueKeys) return scalar;
       ASSIGN_OR_RETURN(const std::string text, TextOut(types_[0], args[0], *context.settings));
       AppendJsonString(text, &key);

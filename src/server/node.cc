@@ -288,7 +288,6 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.reserve_bytes = options_.reserve_bytes;
   store.rng = seams_.rng.Fork();
   store.tuning = options_.tuning;
-  store.replace_after_ns = options_.replace_after_ns;
   store.locality = options_.locality;
   store.locality_until_finalized = options_.locality_until_finalized;
   store.disk_bytes = seams_.disk_bytes;

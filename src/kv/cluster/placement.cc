@@ -115,38 +115,6 @@ ReplicaChange NextGeneration(const range::RangeDescriptor& descriptor) {
   return change;
 }
 
-const range::ReplicaDescriptor* FindVoterOn(const range::RangeDescriptor& descriptor,
-                                            const std::set<kv::NodeId>& nodes) {
-  for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
-    if (!replica.learner && nodes.contains(replica.node)) return &replica;
-  }
-  return nullptr;
-}
-
-// The first of `nodes` without a replica; none if each has one.
-kv::NodeId FindFree(const range::RangeDescriptor& descriptor, const std::set<kv::NodeId>& nodes) {
-  for (const kv::NodeId node : nodes) {
-    if (descriptor.FindNode(node) == nullptr) return node;
-  }
-  return {};
-}
-
-// Whether the other voters can do without `voter`: one of them has the data whole, and all of them
-// answer. Damaged ones do: what they lost is in their tables, and their logs count for a quorum.
-bool CanDoWithout(const range::ReplicaDescriptor& voter, const range::RangeDescriptor& descriptor,
-                  const std::set<kv::NodeId>& live, const std::set<kv::NodeId>& damaged) {
-  bool whole = false;
-  for (const range::ReplicaDescriptor& replica : descriptor.replicas) {
-    if (replica.learner || replica.id == voter.id) continue;
-    if (live.contains(replica.node)) {
-      whole = true;
-    } else if (!damaged.contains(replica.node)) {
-      return false;
-    }
-  }
-  return whole;
-}
-
 // A non-voter is a learner already, so its step changes nothing in Raft.
 // REQUIRES: the node has no other kind of replica.
 range::ReplicaDescriptor* AddLearner(kv::NodeId node, ReplicaChange* change) {
@@ -179,46 +147,12 @@ void RemoveJointly(raft::ReplicaId id, ReplicaChange* change) {
 
 void Promote(raft::ReplicaId id, ReplicaChange* change) {
   change->steps.push_back({raft::ConfChangeStepType::kAddVoter, id});
-  change->promoted = id;
   for (range::ReplicaDescriptor& replica : change->after.replicas) {
     if (replica.id == id) replica.learner = false;
   }
 }
 
 }  // namespace
-
-std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& descriptor,
-                                               const std::set<kv::NodeId>& live,
-                                               const std::set<kv::NodeId>& gone,
-                                               const std::set<kv::NodeId>& damaged) {
-  ReplicaChange change = NextGeneration(descriptor);
-  const bool enough = CountVoters(descriptor) >= static_cast<uint32_t>(kReplicationFactor);
-  const range::ReplicaDescriptor* const broken = FindVoterOn(descriptor, damaged);
-  const range::ReplicaDescriptor* const lost =
-      broken != nullptr ? broken : FindVoterOn(descriptor, gone);
-  if (const range::ReplicaDescriptor* learner = descriptor.FindLearner()) {
-    if (gone.contains(learner->node) || (enough && lost == nullptr)) {
-      Remove(learner->id, &change);
-    } else if (live.contains(learner->node)) {
-      Promote(learner->id, &change);
-      if (enough) Remove(lost->id, &change);
-    } else {
-      return std::nullopt;
-    }
-    return change;
-  }
-  if (enough && lost == nullptr) return std::nullopt;
-  if (const kv::NodeId node = FindFree(descriptor, live); node.valid()) {
-    AddLearner(node, &change);
-  } else if (const kv::NodeId place = FindFree(descriptor, damaged); !enough && place.valid()) {
-    AddLearner(place, &change);
-  } else if (broken != nullptr && CanDoWithout(*broken, descriptor, live, damaged)) {
-    Remove(broken->id, &change);
-  } else {
-    return std::nullopt;
-  }
-  return change;
-}
 
 ReplicaChange WithLearner(const range::RangeDescriptor& descriptor, kv::NodeId node,
                           raft::ReplicaId replaces, kv::NodeId partner) {

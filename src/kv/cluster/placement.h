@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -47,28 +46,11 @@ struct VoterCount {
 VoterCount CountCurrentVoters(const range::RangeDescriptor& descriptor,
                               const std::set<raft::ReplicaId>& current, size_t nodes);
 
-// Before cluster format 6, each leader repairs its own range with this; afterwards planner.h
-// decides. Returns the next change that brings `descriptor` nearer to kReplicationFactor voters on
-// distinct nodes that are not `gone`, or none. The descriptor after the change travels with it.
-//
-//   too few            add a learner on a `live` node without a replica ► make it a voter
-//   a voter is lost    the same, but the learner becomes a voter as the lost one leaves (joint)
-//   it is damaged, and no other node is free: remove it ► a learner in its place ► a voter
-//   a learner is gone, or there is no use for it any more: remove it
-//
-// `live` nodes answer and can take data. A voter is lost where its node is `gone`, silent for so
-// long that it is not waited for, or `damaged`: that one answers, and empties its store when it is
-// given another replica. Most nodes are neither.
+// A membership change. The descriptor after the change travels with it.
 struct ReplicaChange {
   std::vector<raft::ConfChangeStep> steps;
-  // The learner that becomes a voter; none otherwise.
-  raft::ReplicaId promoted;
   range::RangeDescriptor after;
 };
-std::optional<ReplicaChange> NextReplicaChange(const range::RangeDescriptor& descriptor,
-                                               const std::set<kv::NodeId>& live,
-                                               const std::set<kv::NodeId>& gone,
-                                               const std::set<kv::NodeId>& damaged = {});
 
 // The steps of a move: add a learner, then promote it as the voter that it replaces leaves.
 // `partner`, if valid, is a second node whose replica joins or leaves in the same change.

@@ -1,6 +1,7 @@
 // Stores for tests, on virtual time and disks in memory: each with a messenger over a network that
 // delivers in order, a millisecond later, unless a node is cut off. Stores can be crashed and
-// started again on the same disks.
+// started again on the same disks. In place of the planner, the group gives the few orders that
+// keep three replicas of each range.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -16,9 +17,9 @@
 #include "absl/strings/str_cat.h"
 #include "kv/api/keys.h"
 #include "kv/cluster/clock_monitor.h"
+#include "kv/cluster/placement.h"
 #include "kv/storage/mem_file_system.h"
 #include "kv/storage/rocks_engine.h"
-#include "kv/store/node_features.h"
 #include "kv/store/store.h"
 #include "testing/virtual_time.h"
 
@@ -54,6 +55,7 @@ struct GroupOptions {
   // Where ranges begin, beside the first.
   std::vector<kv::Key> borders = {};
   Tuning tuning;
+  // How long a node is silent before another one gets its replicas; 0: none does.
   int64_t replace_after_ms = 0;
   // How old versions become before they are collected; 0: none is.
   int64_t gc_ttl_ms = 0;
@@ -76,8 +78,6 @@ class StoreGroup {
   }
 
   VirtualTime& time() { return time_; }
-  // Enables cluster format 6. There is no planner, so replicas stay where they are.
-  void Finalize() { finalized_ = true; }
   bool running(int n) const { return nodes_.at(n)->life != nullptr; }
   Store& store(int n) { return *nodes_.at(n)->life->store; }
   const storage::Engine& engine(int n) const { return *nodes_.at(n)->life->engine; }
@@ -156,17 +156,7 @@ class StoreGroup {
  private:
   class End;
   // Destroyed from the last to the first.
-  // A cluster that is not finalized, but writes traces of intents.
-  struct Features final : kv::ClusterFeatures {
-    bool Has(kv::Feature feature) const override {
-      if (feature == kv::Feature::kPlacement) return *finalized;
-      return feature == kv::Feature::kIntentTraces || PeersAllow(feature, messenger->Peers());
-    }
-    const Messenger* messenger = nullptr;
-    const bool* finalized = nullptr;
-  };
   struct Life {
-    Features features;
     std::unique_ptr<kv::Transport> transport;
     std::unique_ptr<storage::RocksEngine> engine;
     std::unique_ptr<storage::RaftLog> log;
@@ -178,6 +168,7 @@ class StoreGroup {
     std::unique_ptr<Messenger> messenger;
     std::unique_ptr<Store> store;
     VirtualTime::Life number = 0;
+    int64_t started_ns = 0;
   };
   struct Node {
     storage::MemoryDisk disk;
@@ -201,6 +192,9 @@ class StoreGroup {
   };
 
   void Send(int from, int to, std::string frame);
+  // Repeats for as long as the node's process lives.
+  void Plan(int n);
+  std::optional<cluster::Order> NextOrder(int leader, const range::RangeDescriptor& range);
   static MessengerHandlers HandlersOf(Store* store);
   std::optional<kv::BatchResponse> ExecuteAnywhere(kv::TxnId txn, const kv::Request& request);
   kv::RangeId RangeOf(const kv::Request& request) const;
@@ -212,7 +206,6 @@ class StoreGroup {
   std::map<int, std::unique_ptr<Node>> nodes_;
   std::map<kv::Key, kv::RangeInfo> ranges_;  // by first key, as far as was told
   VirtualTime::Life last_life_ = 0;
-  bool finalized_ = false;
   uint64_t last_txn_ = 0;
   uint64_t next_range_ = 1000;  // of those that the stores split off by themselves
 };
@@ -323,9 +316,6 @@ inline void StoreGroup::Start(int n) {
   };
   options.reads_from = reads_from;
   options.messenger = life->messenger.get();
-  life->features.messenger = options.messenger;
-  life->features.finalized = &finalized_;
-  options.features = &life->features;
   if (std::exchange(node.lost, false)) options.lost_replica = node.replica;
   options.on_replica = [&node](raft::ReplicaId id) {
     node.replica = id;
@@ -335,7 +325,6 @@ inline void StoreGroup::Start(int n) {
   options.on_fatal = [&node](absl::Status status) { node.fatal.Update(std::move(status)); };
   options.free_bytes = [&node] { return node.free_bytes; };
   options.reserve_bytes = kReserveBytes;
-  options.replace_after_ns = options_.replace_after_ms * kMs;
   options.snapshot_rate = [this] { return options_.snapshot_rate; };
   options.on_left_behind = options_.on_left_behind;
   options.on_intent_met = options_.on_intent_met;
@@ -355,7 +344,50 @@ inline void StoreGroup::Start(int n) {
   MessengerHandlers handlers = HandlersOf(life->store.get());
   handlers.reads_from = reads_from;
   life->messenger->Start(std::move(handlers));
+  life->started_ns = time_.clock().MonotonicNs();
   node.life = std::move(life);
+  Plan(n);
+}
+
+inline void StoreGroup::Plan(int n) {
+  time_.At(nodes_.at(n)->life->number, 50 * kMs, [this, n] {
+    store(n).OnPlannerRequest({}, [this, n](const cluster::StoreReport& report) {
+      cluster::PlannerRequest request;
+      for (const cluster::RangeReport& led : report.led) {
+        if (auto order = NextOrder(n, led.descriptor)) request.orders.push_back(*std::move(order));
+      }
+      if (request.orders.empty()) return;
+      store(n).OnPlannerRequest(std::move(request), [](const cluster::StoreReport&) {});
+    });
+    Plan(n);
+  });
+}
+
+inline std::optional<cluster::Order> StoreGroup::NextOrder(int leader,
+                                                           const range::RangeDescriptor& range) {
+  if (cluster::IsMoving(range)) return std::nullopt;
+  cluster::Order order{
+      .kind = cluster::Order::Kind::kAdd, .range = range.id, .generation = range.generation};
+  const int64_t lost_before_ns = time_.clock().MonotonicNs() - options_.replace_after_ms * kMs;
+  const bool replaces =
+      options_.replace_after_ms != 0 && lost_before_ns > nodes_.at(leader)->life->started_ns;
+  const bool is_full = cluster::IsFullyReplicated(range);
+  for (const auto& [node, peer] : messenger(leader).Peers()) {
+    const range::ReplicaDescriptor* const replica = range.FindNode(node);
+    const bool is_damaged = peer.alive && peer.state.damaged;
+    if (replica == nullptr) {
+      if (!order.node.valid() && (peer.CanTakeWrites() || is_damaged)) order.node = node;
+    } else if (is_damaged && is_full) {
+      // It empties its store when it is added again.
+      order.kind = cluster::Order::Kind::kRemove;
+      order.replica = replica->id;
+      return order;
+    } else if (replaces && peer.last_heard_ns < lost_before_ns) {
+      order.replica = replica->id;
+    }
+  }
+  if (!order.node.valid() || (is_full && !order.replica.valid())) return std::nullopt;
+  return order;
 }
 
 inline MessengerHandlers StoreGroup::HandlersOf(Store* store) {

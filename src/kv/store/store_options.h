@@ -86,9 +86,6 @@ struct StoreOptions {
   std::string locality;
   // If set, what the planner is told instead until it can be no release that lacks goals.
   std::optional<std::string> locality_until_finalized;
-  // Before cluster format 6: how long a node is unreachable before its replicas are replaced; 0:
-  // never.
-  int64_t replace_after_ns = 0;
   // Transactions over several ranges have left these intents, and their gateways seem to have
   // ended: somebody has to settle them. Must not block. May be empty: who meets one does.
   std::function<void(std::vector<kv::IntentInWay>)> on_left_behind;

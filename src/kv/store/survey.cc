@@ -22,7 +22,6 @@ ClusterView Survey::ViewOfCluster() const {
           .peers = parts_.options.messenger->Peers(),
           .now_ns = parts_.NowNs(),
           .started_ns = started_ns_,
-          .replace_after_ns = parts_.options.replace_after_ns,
           .region = std::string(kv::RegionOf(parts_.options.locality))};
 }
 

@@ -154,7 +154,6 @@ bool ServesFirstRange(StoreGroup* group, int node) {
 TEST(HomeLeases, AQuiescentLeaseReturnsOnceItsHomeIsStable) {
   StoreGroup group(InRegions({"west", "north", "east"}));
   ASSERT_TRUE(group.WaitForVoters(3));
-  group.Finalize();
   group.time().Run(5'000);
   ASSERT_TRUE(ServesFirstRange(&group, 3));
   group.Kill(3);
@@ -170,7 +169,6 @@ TEST(HomeLeases, AQuiescentLeaseReturnsOnceItsHomeIsStable) {
 TEST(HomeLeases, AVoterAtHomeWinsTheElection) {
   StoreGroup group(InRegions({"east", "east", "west"}));
   ASSERT_TRUE(group.WaitForVoters(3));
-  group.Finalize();
   group.SetDelay(3, 50);
   for (int round = 0; round < 6; ++round) {
     const int leader = 1 + round % 2;

@@ -14,7 +14,6 @@ class ImpairedNode : public testing::TestWithParam<bool> {
  protected:
   void SetUp() override {
     ASSERT_TRUE(group_.WaitForVoters(3));
-    group_.Finalize();
     ASSERT_TRUE(RegainsItsShare(60));
     group_.time().Run(10'000);
   }

@@ -249,22 +249,12 @@ void PlacementAgent::Replicate(range::Replica* replica, bool maintenance_is_due,
   ContinueRemoval(replica);
   ContinueFreeze(replica);
   const range::RangeDescriptor& descriptor = replica->descriptor();
-  // A full set changes only if a node is lost, which need not be noticed at once.
   if (!maintenance_is_due && cluster::IsFullyReplicated(descriptor)) return;
-  if (!replica->ServesNow()) return;
-  const kv::ClusterFeatures& features = *parts_.options.features;
+  if (!replica->ServesNow() || descriptor.FindLearner() == nullptr) return;
   RangeRecord& record = parts_.replicas.RecordOf(replica->range());
-  auto* const stuck = &record.stuck_learners;
-  MoveStep step;
-  if (features.Has(kv::Feature::kPlacement)) {
-    if (descriptor.FindLearner() != nullptr) {
-      const range::RangeView view = replica->View();
-      const uint64_t recent_commit = record.recent_commit.Update(view.commit, cluster.now_ns);
-      step = NextMoveStep(view, cluster, recent_commit, stuck);
-    }
-  } else if (features.Has(kv::Feature::kLeaderRepairs)) {
-    step.change = PlanReplicaChange(replica->View(), cluster, stuck);
-  }
+  const range::RangeView view = replica->View();
+  const uint64_t recent_commit = record.recent_commit.Update(view.commit, cluster.now_ns);
+  MoveStep step = NextMoveStep(view, cluster, recent_commit, &record.stuck_learners);
   if (step.transfers_lease) replica->GiveLeadershipAway(range::TransferReason::kMove);
   if (step.change.has_value()) Propose(replica, *std::move(step.change));
 }

@@ -4,7 +4,7 @@
 //   follower N match=I [silent=SECONDS] [snapshot=I]
 //   peer N [down=SECONDS] [damaged]                      also adds a node
 //   truncate first=I flushed=I keep=B absent=B live=B    each entry has one byte
-//   replicate [after=SECONDS] [uptime=SECONDS]
+//   move                                                 the next step with a learner
 //   health
 //   remove N                                             whether an order of this moment may run
 #include <gtest/gtest.h>
@@ -29,7 +29,7 @@ class PolicyRunner : public datadriven::Runner {
     if (command.name == "follower") return SetFollower(command), "";
     if (command.name == "peer") return SetPeer(command), "";
     if (command.name == "truncate") return Truncate(command);
-    if (command.name == "replicate") return Replicate(command);
+    if (command.name == "move") return Move();
     if (command.name == "health") return Health();
     if (command.name == "remove") {
       const raft::ReplicaId removed(static_cast<uint32_t>(std::stoul(command.Word(0))));
@@ -93,11 +93,9 @@ class PolicyRunner : public datadriven::Runner {
     return cut.has_value() ? absl::StrCat("up to ", *cut, "\n") : "nothing\n";
   }
 
-  std::string Replicate(const datadriven::Command& command) {
-    cluster_.replace_after_ns = command.IntArg("after", 0) * kSecond;
-    cluster_.started_ns = kNow - command.IntArg("uptime", 900) * kSecond;
+  std::string Move() {
     std::map<raft::ReplicaId, int64_t> stuck_learners;
-    const auto change = PlanReplicaChange(view_, cluster_, &stuck_learners);
+    const auto change = NextMoveStep(view_, cluster_, view_.commit, &stuck_learners).change;
     if (!change.has_value()) return "nothing\n";
     std::string nodes = "nodes";
     for (const range::ReplicaDescriptor& replica : change->after.replicas) {

@@ -1,10 +1,5 @@
 #include "kv/store/policies/replication.h"
 
-#include <algorithm>
-#include <set>
-#include <utility>
-
-#include "kv/range/key_bounds.h"
 #include "kv/range/leases/lease_targets.h"
 
 namespace steno::store {
@@ -12,34 +7,6 @@ namespace {
 
 // By then a damaged node has emptied its store for the learner that it was given.
 constexpr int64_t kEmptiesStoreNs = 10'000'000'000;
-
-// Returns the node of a learner that lost data after it was added, if any. A store is emptied only
-// for a newer replica than the one that it has, so that learner would never become a voter.
-kv::NodeId StuckLearner(const range::RangeView& view, const ClusterView& cluster,
-                        std::map<raft::ReplicaId, int64_t>* damaged_since) {
-  for (const range::ReplicaDescriptor& other : view.descriptor->replicas) {
-    const auto peer = cluster.peers.find(other.node);
-    if (!other.learner || peer == cluster.peers.end()) continue;
-    if (!peer->second.alive || !peer->second.state.damaged) continue;
-    const int64_t since_ns = damaged_since->try_emplace(other.id, cluster.now_ns).first->second;
-    if (cluster.now_ns - since_ns >= kEmptiesStoreNs) return other.node;
-  }
-  return {};
-}
-
-std::set<kv::NodeId> LostNodes(const range::RangeView& view, const ClusterView& cluster) {
-  std::set<kv::NodeId> lost;
-  const int64_t since_ns = cluster.now_ns - cluster.replace_after_ns;
-  // A node cannot know of a silence that is longer than its own uptime.
-  if (cluster.replace_after_ns == 0 || since_ns <= cluster.started_ns) return lost;
-  for (const auto& [peer, status] : cluster.peers) {
-    // A node that comes back answers Raft up to a second before it answers a ping.
-    if (status.last_heard_ns < since_ns && !HasLiveFollowerOn(view, peer, cluster.now_ns)) {
-      lost.insert(peer);
-    }
-  }
-  return lost;
-}
 
 // Whether a voter can take the lease from a leader that is being moved.
 bool HasSuccessor(const range::RangeView& view, const ClusterView& cluster) {
@@ -128,37 +95,6 @@ MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
     return {.transfers_lease = true};
   }
   return {.change = cluster::WithLearnersPromoted(*view.descriptor)};
-}
-
-std::optional<cluster::ReplicaChange> PlanReplicaChange(
-    const range::RangeView& view, const ClusterView& cluster,
-    std::map<raft::ReplicaId, int64_t>* stuck_learners) {
-  std::set<kv::NodeId> live = {cluster.self};
-  std::set<kv::NodeId> damaged;
-  std::set<kv::NodeId> damaged_and_silent;
-  // Nodes of an earlier release can hold the one range of a cluster that was never split.
-  const bool only_one = range::HoldsAllKeys(view.descriptor->span);
-  for (const auto& [peer, status] : cluster.peers) {
-    if (status.CanTakeWrites() && (only_one || status.has_several_ranges)) live.insert(peer);
-    if (!status.alive || !status.state.damaged) continue;
-    (HasLiveFollowerOn(view, peer, cluster.now_ns) ? damaged : damaged_and_silent).insert(peer);
-  }
-  if (!damaged_and_silent.empty()) {
-    // These have lost their log too, and go first. The others still count for a quorum.
-    live.merge(damaged);
-    damaged = std::move(damaged_and_silent);
-  }
-  std::set<kv::NodeId> lost = LostNodes(view, cluster);
-  if (const kv::NodeId node = StuckLearner(view, cluster, stuck_learners); node.valid()) {
-    lost.insert(node);
-  }
-  auto change = cluster::NextReplicaChange(*view.descriptor, live, lost, damaged);
-  if (change.has_value() && change->promoted.valid()) {
-    // A voter that has yet to catch up would make every write wait for it.
-    const range::FollowerView* const learner = view.Follower(change->promoted);
-    if (learner == nullptr || !learner->IsNear(view.commit)) return std::nullopt;
-  }
-  return change;
 }
 
 }  // namespace steno::store

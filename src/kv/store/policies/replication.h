@@ -1,5 +1,5 @@
-// Re-replication: the next membership change of a range, given what its leader knows of the other
-// nodes. A pure function; kv/cluster/placement.h has the steps.
+// How a leader continues the moves that the planner orders, given what it knows of the other nodes.
+// Pure functions; kv/cluster/placement.h has the steps.
 #pragma once
 
 #include <cstdint>
@@ -19,8 +19,6 @@ struct ClusterView {
   std::map<kv::NodeId, PeerStatus> peers;
   int64_t now_ns = 0;
   int64_t started_ns = 0;
-  // See StoreOptions.
-  int64_t replace_after_ns = 0;
   std::string region = {};  // this node's
 };
 
@@ -57,11 +55,5 @@ struct MoveStep {
 };
 MoveStep NextMoveStep(const range::RangeView& view, const ClusterView& cluster,
                       uint64_t recent_commit, std::map<raft::ReplicaId, int64_t>* stuck_learners);
-
-// Before cluster format 6. `stuck_learners` keeps, between calls, since when each learner's node
-// has lost data.
-std::optional<cluster::ReplicaChange> PlanReplicaChange(
-    const range::RangeView& view, const ClusterView& cluster,
-    std::map<raft::ReplicaId, int64_t>* stuck_learners);
 
 }  // namespace steno::store

@@ -21,7 +21,6 @@ bool AllQuiescent(StoreGroup* group, int node) {
 
 void Quiesce(StoreGroup* group) {
   ASSERT_TRUE(group->WaitForVoters(3));
-  group->Finalize();
   // Until the leases are balanced, too.
   group->time().Run(40'000);
   for (int node = 1; node <= 3; ++node) ASSERT_TRUE(AllQuiescent(group, node)) << node;

@@ -373,9 +373,7 @@ void ReplicaLifecycle::Review(kv::RangeId range) {
   if (record->phase() != RangePhase::kActive || replica->View().joint) return;
   const range::RangeDescriptor& own = replica->descriptor();
   if (own.FindNode(parts_.options.node) != nullptr) return;
-  // After a restart the cluster's format is unknown for a while.
-  const bool may_have_planner = !parts_.options.features->Has(kv::Feature::kLeaderRepairs);
-  if (may_have_planner && ElectionMayNeedRemovedReplica(own)) return;
+  if (ElectionMayNeedRemovedReplica(own)) return;
   Retire(replica, raft::ReplicaId(own.next_replica_id));
 }
 

@@ -144,14 +144,12 @@ struct UnlockRequest {
   std::vector<KeyModes> keys;
 };
 
-// Asks others that reserve these spans to wait until the transaction ends (ADR 20). It is a hint:
-// the range answers after `patience_us` at the latest. The count is 1 if the spans were written
-// while it waited. A span goes to the range of its first key. Alone in its batch.
-// Feature::kReservations. Gateways send it only until they have Feature::kReservingReads.
+// Has no effect, and is answered with a count of 0. It keeps its place in Request because a node of
+// release 0.5 can decode and send it.
 struct ReserveRequest {
   std::vector<Span> spans;
   int64_t patience_us = 0;
-  int64_t hold_us = 0;  // the reservation lapses after this time
+  int64_t hold_us = 0;
 };
 
 // "I am alive": keeps the transaction's locks.

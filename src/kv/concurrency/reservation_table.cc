@@ -216,8 +216,7 @@ void ReservationTable::BreakCycles(int64_t now_ns) {
 bool ReservationTable::AddEntries(const Claim& claim, bool is_void, int64_t now_ns) {
   if (entries_ >= kEntriesMax) return false;
   Holder& holder = holders_[claim.txn];
-  holder.lapses = claim.hold_ns > 0;
-  holder.due_ns = now_ns + (holder.lapses ? claim.hold_ns : kPollNs);
+  holder.due_ns = now_ns + kPollNs;
   const bool is_exclusive = claim.kind == Kind::kExclusiveRead;
   for (const Item& item : claim.items) {
     const bool is_known = std::ranges::any_of(holder.entries, [&](const Entry& entry) {
@@ -344,11 +343,6 @@ void ReservationTable::NoteWrites(const std::vector<kv::Write>& writes) {
 }
 
 void ReservationTable::Tick(int64_t now_ns) {
-  std::vector<TxnId> lapsed;
-  for (const auto& [txn, holder] : holders_) {
-    if (holder.lapses && holder.due_ns <= now_ns) lapsed.push_back(txn);
-  }
-  for (const TxnId& txn : lapsed) Drop(txn);
   WakeFree(now_ns);
   for (auto next = waiters_.begin(); next != waiters_.end();) {
     const auto waiter = next++;
@@ -372,7 +366,7 @@ std::vector<ReservationTable::Exam> ReservationTable::TakeExams(int64_t now_ns) 
   std::vector<Exam> exams;
   for (auto waiter = waiters_.begin(); waiter != waiters_.end(); ++waiter) {
     const bool is_repeated = waiter->examined_ns.has_value();
-    if (waiter->is_being_examined || waiter->hold_ns > 0) continue;
+    if (waiter->is_being_examined) continue;
     if (is_repeated && now_ns - *waiter->examined_ns < kExamPauseNs) continue;
     waiter->examined_ns = now_ns;
     waiter->is_being_examined = true;
@@ -383,14 +377,12 @@ std::vector<ReservationTable::Exam> ReservationTable::TakeExams(int64_t now_ns) 
                           .others = {},
                           .is_repeated = is_repeated};
     for (const Edge& edge : EdgesOf(*waiter, waiter, /*skips_queue=*/true)) {
-      const auto holder = holders_.find(edge.blocker);
-      if (holder != holders_.end() && holder->second.lapses) continue;
       if (question.others.size() < kExaminedMax) question.others.push_back(edge.blocker);
     }
     exams.push_back({waiter->id, std::move(question)});
   }
   for (auto& [txn, holder] : holders_) {
-    if (holder.lapses || holder.due_ns > now_ns) continue;
+    if (holder.due_ns > now_ns) continue;
     holder.due_ns = now_ns + kPollNs;
     exams.emplace_back().question.others.push_back(txn);
   }

@@ -67,8 +67,6 @@ class ReservationTable {
     int64_t until_ns = 0;     // the end of its patience
     // For an exclusive read: who holds or awaits exclusive row locks in its items.
     std::vector<TxnId> lockers = {};
-    // If positive, it is a kv::ReserveRequest: it lapses after this time, and no gateway is asked.
-    int64_t hold_ns = 0;
   };
   struct Outcome {
     RequestId id;
@@ -127,8 +125,7 @@ class ReservationTable {
   };
   struct Holder {
     std::list<Entry> entries;
-    int64_t due_ns = 0;  // when to poll its gateway, or when it lapses
-    bool lapses = false;
+    int64_t due_ns = 0;  // when to poll its gateway
   };
   struct Waiter : Claim {
     bool saw_write = false;

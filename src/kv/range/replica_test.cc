@@ -25,7 +25,7 @@
 //   describe ID at=N txn=X k=K | split ID at=N txn=X k=K right=R
 //   ranges [splitting=no|ok]                  what each engine says of ranges, and what each
 //                                             replica has told its store of splits
-//   rollback ID at=N txn=X | heartbeat ID at=N txn=X
+//   rollback ID at=N txn=X | heartbeat ID at=N txn=X | reserve ID at=N txn=X k=K
 //   collect N below=MS                        it raises the GC threshold, if it leads
 //   state                                     of every replica
 // Each command prints the answers that have come by its end, as "ID: answer".
@@ -222,6 +222,9 @@ class ReplicaRunner : public datadriven::Runner {
     }
     if (command.name == "told") {
       return kv::CommittedRequest{{kv::Span::Point(command.Arg("k"))}};
+    }
+    if (command.name == "reserve") {
+      return kv::ReserveRequest{{kv::Span::Point(command.Arg("k"))}, 1'000'000, 1'000'000};
     }
     if (command.name == "spans") return kv::StageSpansRequest{owner, {kv::Span{"a", "z"}}};
     if (command.name == "stage") {

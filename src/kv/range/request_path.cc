@@ -143,9 +143,8 @@ bool RequestPath::AnswerWithoutLatches(const PendingRequest& pending) {
     }
     Respond(id, OneReply(kv::EmptyReply{}));
     DrainResumed();
-  } else if (const auto* reserve = std::get_if<kv::ReserveRequest>(&first)) {
-    if (!gate_.WaitsToReserve(pending, *reserve)) Respond(id, OneReply(kv::CountReply{0}));
-    DrainResumed();
+  } else if (std::holds_alternative<kv::ReserveRequest>(first)) {
+    Respond(id, OneReply(kv::CountReply{0}));
   } else if (const auto* committed = std::get_if<kv::CommittedRequest>(&first)) {
     for (const kv::Span& span : committed->spans) LearnCommit(txn, span);
     for (auto& [index, proposal] : proposals_) {
@@ -627,13 +626,6 @@ void RequestPath::ReleaseReservations(const kv::TxnId& txn) {
 void RequestPath::ResumeAfterReservations(const ReservationGate::Table::Outcome& outcome) {
   const RequestId id = outcome.id;
   PendingRequest& pending = *requests_.at(id);
-  if (std::holds_alternative<kv::ReserveRequest>(pending.first())) {
-    // The gateway moves its read timestamp to this node's clock, so that must be a good one.
-    if (auto refusal = CheckRead(parts_, pending.request)) return Respond(id, *std::move(refusal));
-    ++parts_.stats.reservation_waits;
-    const bool saw_write = outcome.queued.wait == kv::WaitOutcome::kSawWrite;
-    return Respond(id, OneReply(kv::CountReply{saw_write ? 1U : 0U}));
-  }
   // Nobody would release its locks. A write finds out by itself what has become of its transaction.
   if (outcome.txn_ended && !kv::InfoOf(pending.first()).writes) {
     return Respond(id, kv::Refusal(kv::TxnAborted{"the transaction has ended"}));

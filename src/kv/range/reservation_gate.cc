@@ -15,7 +15,6 @@ using ReservationKind = ReservationGate::Table::Kind;
 
 constexpr int64_t kReadPatienceUsMax = 600'000'000;
 constexpr int64_t kWritePatienceUsMax = 1'000'000;
-constexpr int64_t kReserveRequestUsMax = 10'000'000;
 // A longer scan is probably a report, unless its transaction is known to write.
 constexpr size_t kReservedRowsMax = 1000;
 // Under a stream of writes a read would never see the newest version.
@@ -186,17 +185,6 @@ bool ReservationGate::WaitsWithPages(PendingRequest* pending, const std::vector<
     if (read.start < read.end) items.push_back({std::move(read)});
   }
   return WaitsToRead(pending, std::move(items));
-}
-
-bool ReservationGate::WaitsToReserve(const PendingRequest& pending,
-                                     const kv::ReserveRequest& request) {
-  if (request.spans.empty()) return false;
-  const int64_t now_ns = parts_.NowNs();
-  Table::Claim claim{pending.id, pending.request.txn.id, Table::Kind::kExclusiveRead, {}};
-  for (const kv::Span& span : request.spans) claim.items.push_back({span});
-  claim.until_ns = now_ns + BoundedPatienceNs(request.patience_us, kReserveRequestUsMax);
-  claim.hold_ns = BoundedPatienceNs(request.hold_us, kReserveRequestUsMax) + 1;
-  return !table().Admit(std::move(claim), now_ns).has_value();
 }
 
 void ReservationGate::LookAhead(PendingRequest* pending) const {

@@ -34,7 +34,6 @@ class ReservationGate {
   bool WaitsToLock(PendingRequest* pending);
   bool WaitsToEvaluate(PendingRequest* pending);
   bool WaitsWithPages(PendingRequest* pending, const std::vector<kv::Reply>& pages);
-  bool WaitsToReserve(const PendingRequest& pending, const kv::ReserveRequest& request);
   // A gateway tries locks without waiting to save round trips. Returns why it has to ask again.
   std::optional<kv::Refusal> WhyNotLockAtOnce(const PendingRequest& pending) const;
 

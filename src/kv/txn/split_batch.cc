@@ -161,13 +161,7 @@ class Cutter {
       Own<kv::UnlockRequest>(&PartOf(one.key), {}).keys.push_back(one);
     }
   }
-  void operator()(const kv::ReserveRequest& r) {
-    for (const Span& span : r.spans) {
-      BatchPart& part = PartOf(span.start);
-      Own<kv::ReserveRequest>(&part, {{}, r.patience_us, r.hold_us}).spans.push_back(span);
-      part.waits = true;
-    }
-  }
+  void operator()(const kv::ReserveRequest&) { CHECK(false) << "no gateway sends it"; }
   void operator()(const kv::SettleRequest&) { CHECK(false) << "it is made for one range"; }
   void operator()(const kv::WaitsRequest& r) { Add(&PartOf(r.key), r); }
   void operator()(const kv::WantsRequest&) { CHECK(false) << "it goes to a gateway"; }

@@ -71,14 +71,7 @@ void TxnReservations::Charge(const OpenReservers::Demand& demand) {
 
 void TxnReservations::SetRules(const kv::WaitRules& rules) {
   rules_ = rules;
-  if (!rules.takes_part) return;
-  travels_ = travels_ || context_.features->Has(kv::Feature::kReservingReads);
-  if (!travels_ && rules.reserves != kv::WaitRules::Reserves::kNever) {
-    rules_.reserves = context_.features->Has(kv::Feature::kReservations)
-                          ? kv::WaitRules::Reserves::kAfterFailure
-                          : kv::WaitRules::Reserves::kNever;
-  }
-  if (is_registered_) NoteActivity(/*sends=*/false);
+  if (rules.takes_part && is_registered_) NoteActivity(/*sends=*/false);
 }
 
 int64_t TxnReservations::patience_us() const {
@@ -134,7 +127,7 @@ kv::Queueing TxnReservations::ForRead(const Read& read) {
 }
 
 kv::Queueing TxnReservations::ForReadAhead(const Read& read) const {
-  const bool has_site = ForLocks().takes_part && rules_.reserves != kv::WaitRules::Reserves::kNever;
+  const bool has_site = rules_.takes_part && rules_.reserves != kv::WaitRules::Reserves::kNever;
   if (!may_reserve_ || !has_site || !read.may_reserve || read.count > kReservedAtOnceMax ||
       has_changed_reads_ || HasStandingLeases(context_, read.key)) {
     return {};
@@ -153,7 +146,7 @@ kv::Queueing TxnReservations::ForReadAhead(const Read& read) const {
 }
 
 kv::Queueing TxnReservations::ForLocks() const {
-  return {.takes_part = rules_.takes_part && travels_, .patience_us = patience_us()};
+  return {.takes_part = rules_.takes_part, .patience_us = patience_us()};
 }
 
 kv::Queueing TxnReservations::BeginCommit(const WriteBuffer& writes) {

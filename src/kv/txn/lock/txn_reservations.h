@@ -30,8 +30,7 @@ class TxnReservations {
     bool may_reserve = true;
     bool will_lock = false;
   };
-  // These return BatchRequest::queueing. Before Feature::kReservingReads it never takes part, and
-  // an exclusive read has to send a ReserveRequest first.
+  // These return BatchRequest::queueing.
   kv::Queueing ForRead(const Read& read);
   kv::Queueing ForLocks() const;
   // What ForRead would probably return, but without patience. It changes nothing.
@@ -45,8 +44,6 @@ class TxnReservations {
   void EndRequest(const kv::BatchRequest& batch, const RoutedResponse& response, int64_t sent_ns,
                   kv::Queueing* queueing);
   void NoteEntries(kv::RangeId range);
-  // The last read has waited for this span.
-  void NoteWait(kv::Span span, kv::WaitOutcome outcome, int64_t waited_ns);
 
   // Returns a time after `read_ts` that these writes cannot commit before, if a commit that has
   // passed one of its reservations says so.
@@ -83,13 +80,14 @@ class TxnReservations {
   Site* SiteOf(const Read& read);
   int64_t patience_us() const;
   void NoteActivity(bool sends);
+  // The last read has waited for this span.
+  void NoteWait(kv::Span span, kv::WaitOutcome outcome, int64_t waited_ns);
   void Charge(const OpenReservers::Demand& demand);
 
   const TxnContext& context_;
   const kv::TxnId id_;
   const bool may_reserve_;
   kv::WaitRules rules_;
-  bool travels_ = false;  // the cluster has Feature::kReservingReads
   int64_t waited_ns_ = 0;
 
   absl::InlinedVector<Site, 2> sites_;

@@ -24,12 +24,6 @@ using kv::LockStrength;
 using kv::Reply;
 using kv::Timestamp;
 
-// Enough for a short transaction of an application, and little for those that wait behind one that
-// has gone idle.
-constexpr int64_t kReservationHoldUs = 250'000;
-constexpr int64_t kRoundTripsHeld = 8;
-constexpr int64_t kHoldsWaitedMax = 4;
-
 // The lowest time that a read has to move to, if that is what was refused.
 std::optional<Timestamp> TimeToMoveTo(const kv::Refusal& refusal) {
   if (const auto* uncertain = std::get_if<kv::ReadUncertain>(&refusal)) return uncertain->version;
@@ -65,10 +59,6 @@ void AddExtras(const ReadExtras& extras, bool locks, const kv::ClusterFeatures& 
   batch->value_bytes_max = extras.value_bytes_max;
   batch->locks_max = extras.locks_max;
   if (extras.queueing.takes_part) batch->queueing = extras.queueing;
-}
-
-bool MustReserveApart(const kv::Queueing& queueing) {
-  return !queueing.takes_part && queueing.reserve != kv::ReserveMode::kOff;
 }
 
 // Get-or-create mostly finds its row, so its site becomes shared. If the row is missing, the
@@ -331,7 +321,6 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   }
   views_.BeginTime(view.get());
   if (auto at = EarliestCommit()) CO_RETURN_IF_ERROR(co_await views_.MoveTo(views_.current(), *at));
-  if (MustReserveApart(extras.queueing)) co_await ReserveApart(&requests);
   // Pending guards go with the next request, as after a read of the write buffer.
   if (auto known = AnswerHere(*view, requests, extras)) co_return *std::move(known);
   std::vector<kv::Guard> guards = GuardsToSend(view->time.read_ts());
@@ -431,7 +420,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
   // In this order: a write that cannot be found, as its file cannot be read, fails the transaction.
   const bool can = context_->local != nullptr && !txn_.bulk().is_sending() &&
                    txn_.writes().Find(key) == nullptr && !txn_.CheckUsable();
-  if (!can || MustReserveApart(queueing) || EarliestCommit().has_value()) return false;
+  if (!can || EarliestCommit().has_value()) return false;
   if (views_.current()->is_past_export()) return false;
   const auto here = FindLocal(*context_, key, &views_.current()->time);
   if (!here.has_value()) return false;
@@ -460,43 +449,6 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
   txn_.CountLocalRead();
   txn_.NoteRead();
   return true;
-}
-
-// Ignores all failures: the read that follows meets them again, or does not need what has failed.
-Task<void> ReadSender::ReserveApart(const std::vector<kv::Request>* requests) {
-  kv::ReserveRequest reserve;
-  std::vector<kv::Key> starts;
-  for (const kv::Request& request : *requests) {
-    const auto* const scan = std::get_if<kv::ScanRequest>(&request);
-    reserve.spans.push_back(
-        scan != nullptr ? scan->span : kv::Span::Point(std::get<kv::GetRequest>(request).key));
-    starts.push_back(reserve.spans.back().start);
-  }
-  // Whatever releases the transaction's locks then reaches these ranges too.
-  locks_.MayLock(starts);
-  reserve.hold_us = kReservationHoldUs + kRoundTripsHeld * context_->round_trip_us();
-  reserve.patience_us =
-      std::min(txn_.reservations().ForLocks().patience_us, kHoldsWaitedMax * reserve.hold_us);
-  kv::Span first = reserve.spans[0];
-  kv::BatchRequest batch;
-  batch.txn = views_.Meta();
-  batch.txn.background = false;
-  batch.requests.emplace_back(std::move(reserve));
-  const Clock& clock = context_->clock->clock();
-  const int64_t sent_ns = clock.MonotonicNs();
-  RoutedResponse routed = co_await context_->router->Send(batch);
-  txn_.CountCosts(routed, sent_ns, /*locks=*/true);
-  if (locks_.GivenUp(starts) || !routed.ok()) co_return;
-  // The reply does not tell whether it has waited, and the request has cost a round trip anyway.
-  const auto* const writes = std::get_if<kv::CountReply>(routed.response.replies().data());
-  const bool saw_write = writes != nullptr && writes->count > 0;
-  txn_.reservations().NoteWait(
-      std::move(first), saw_write ? kv::WaitOutcome::kSawWrite : kv::WaitOutcome::kSawNoWrite,
-      clock.MonotonicNs() - sent_ns);
-  // The read has to see what the previous holder has written.
-  kv::Timestamp to;
-  for (const auto& [range, observed] : routed.clocks) to = std::max(to, observed);
-  co_await TryMove(to);
 }
 
 Task<bool> ReadSender::TryMove(Timestamp to) {

@@ -82,8 +82,6 @@ class ReadSender {
   // Returns the time that the transaction has to move to, or else fail, before it reads on. A
   // failure then reaches the client at a statement, where applications look for it.
   std::optional<kv::Timestamp> EarliestCommit();
-  // Reserves by a request of its own, for clusters without Feature::kReservingReads.
-  Task<void> ReserveApart(const std::vector<kv::Request>* requests);
   // Moves the current view if its reads are unchanged. A failure leaves the transaction as it was.
   Task<bool> TryMove(kv::Timestamp to);
   // Returns false if a pending guard has to be proven now, while its statement can still be planned

@@ -16,7 +16,6 @@
 #include "kv/api/keys.h"
 #include "kv/api/limits.h"
 #include "kv/api/request_info.h"
-#include "kv/store/node_features.h"
 #include "kv/store/policies/gc_horizon.h"
 #include "kv/txn/range_directory.h"
 #include "kv/txn/read/local_read.h"
@@ -86,7 +85,6 @@ Node::Node(NodeOptions options, NodeSeams seams)
       ranges_({.range = kv::RangeId(1), .replicas = {options_.id}, .leaseholder = {}}) {
   messenger_ = std::make_unique<store::Messenger>(options_.id, &inquiries_, seams_.store_executor,
                                                   &clock_, &clock_monitor_, seams_.rng.Fork());
-  features_ = std::make_unique<store::NodeFeatures>(&cluster_settings_, messenger_.get());
   store_ = std::make_unique<store::Store>(MakeStoreOptions());
   front_ = std::make_unique<StoreFront>(StoreFront::Context{.store = store_.get(),
                                                             .engine = seams_.engine,
@@ -95,7 +93,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                             .memory = &statement_memory_},
                                         options_.tuning);
   remote_commits_ = std::make_unique<RemoteCommits>(RemoteCommits::Context{
-      options_.id, store_.get(), messenger_.get(), features_.get(), &clock_monitor_, seams_.clock});
+      options_.id, store_.get(), messenger_.get(), &clock_monitor_, seams_.clock});
   router_ = std::make_unique<txn::Router>(
       txn::RouterOptions{
           .nodes = this,
@@ -216,7 +214,6 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
       .node = options_.id,
       .overflow = txn_overflow_.get(),
       .local = this,
-      .features = features_.get(),
       .thresholds = options_.thresholds,
       .peers = [this] { return PeerIds(); },
       .peers_are_alive = [this] { return HearsAllNodes(); },
@@ -289,7 +286,6 @@ store::StoreOptions Node::MakeStoreOptions() {
   store.rng = seams_.rng.Fork();
   store.tuning = options_.tuning;
   store.locality = options_.locality;
-  store.locality_until_finalized = options_.locality_until_finalized;
   store.disk_bytes = seams_.disk_bytes;
   store.snapshot_rate = [this] { return cluster_settings_.Get(kv::kSnapshotRate) << 10; };
   store.history = std::bind_front(&Retention::Limits, retention_.get());
@@ -303,7 +299,6 @@ store::StoreOptions Node::MakeStoreOptions() {
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
     return cluster_settings_.Get(kv::kRangeMaxSize) << 10;
   };
-  store.features = features_.get();
   store.split = [this](kv::Key key, absl::AnyInvocable<void(bool)> done) {
     // By load, too: until the update is finalized there is a way back.
     if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return done(false);

@@ -127,7 +127,6 @@ struct NodeOptions {
   sql::DroppedRowsOptions dropped_rows;
   int64_t replace_after_ns = 0;
   std::string locality = {};
-  std::optional<std::string> locality_until_finalized = std::nullopt;  // see store::StoreOptions
   uint64_t system_id = 0;   // see sql::SessionFactoryOptions
   int connections_max = 0;  // likewise
   // What its statements and transactions may keep together.
@@ -193,7 +192,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node, kv::BatchRequest request) override;
   Task<std::optional<kv::BatchResponse>> SendBriefly(kv::NodeId node, kv::BatchRequest request,
                                                      int64_t patience_ns) override;
-  bool SendsNodeBatches() const override { return features_->Has(kv::Feature::kShortCommits); }
+  bool SendsNodeBatches() const override { return true; }
   // LocalReads.
   bool TryRead(const kv::LocalRead& read, kv::LocalValue* value) override;
   kv::Borrowed Borrows(kv::RangeId range, kv::KeyView key, bool is_first) override {
@@ -235,7 +234,6 @@ class Node : public txn::NodeSender, public kv::LocalReads {
     txn::PublishedGoals goals;
   } published_;
   std::unique_ptr<store::Messenger> messenger_;
-  std::unique_ptr<kv::ClusterFeatures> features_;
   std::unique_ptr<store::Store> store_;
   MemoryPool statement_memory_;
   std::unique_ptr<StoreFront> front_;

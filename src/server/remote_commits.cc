@@ -20,8 +20,7 @@ bool RemoteCommits::AppliesTo(const kv::BatchRequest& request) const {
   const kv::Request& last = request.requests.back();
   return (std::holds_alternative<kv::CommitRequest>(last) ||
           std::holds_alternative<kv::StageRequest>(last)) &&
-         context_.clock->MonotonicNs() >= paused_until_ns_ &&
-         context_.features->Has(kv::Feature::kShortCommits);
+         context_.clock->MonotonicNs() >= paused_until_ns_;
 }
 
 void RemoteCommits::CountWait(int64_t waited_ns, int64_t round_trip_ns) {

@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <optional>
 
-#include "kv/api/cluster_features.h"
 #include "kv/cluster/clock_monitor.h"
 #include "kv/store/messenger.h"
 #include "kv/store/store.h"
@@ -24,7 +23,6 @@ class RemoteCommits {
     kv::NodeId self;
     store::Store* store = nullptr;
     store::Messenger* messenger = nullptr;
-    const kv::ClusterFeatures* features = nullptr;
     const cluster::ClockMonitor* distances = nullptr;
     const Clock* clock = nullptr;
   };

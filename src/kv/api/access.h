@@ -14,8 +14,7 @@
 
 namespace steno::kv {
 
-// Rows have PostgreSQL's four lock modes and tables its eight (lock_modes.h). Nodes send the table
-// modes since format 3, and the last two since format 6 (cluster_formats.h).
+// Rows have PostgreSQL's four lock modes and tables its eight (lock_modes.h).
 enum class LockStrength : uint8_t {
   kNone,
   kShared,     // FOR SHARE
@@ -56,7 +55,7 @@ struct Guard {
 };
 
 // Guard::version of a key that the transaction inserts without having read or locked it. The key
-// must have no value, and no other transaction may hold its lock. Feature::kPlacement.
+// must have no value, and no other transaction may hold its lock.
 inline constexpr Timestamp kAssumedAbsent = Timestamp(1);
 
 struct Write {

@@ -10,18 +10,18 @@ namespace steno::kv {
 namespace {
 
 constexpr uint8_t kVersion = 1;
-// Has ScanReply::computed and the fields that NeedsExtension looks at. It is used only if one of
-// them is set, because nodes before cluster format 6 cannot read it.
+// A message has the oldest version that holds it. Nodes of release 0.5 send all of these.
+// Also has ScanReply::computed and the fields that NeedsExtension looks at.
 constexpr uint8_t kExtendedVersion = 2;
-// Also has column masks, which nodes before cluster format 7 cannot read.
+// Also has column masks.
 constexpr uint8_t kColumnsVersion = 3;
-// Also has the fields of Feature::kShortCommits.
+// Also has node batches, replies before the quorum, and limits on values and locks.
 constexpr uint8_t kShortCommitsVersion = 4;
-// Also has the fields of Feature::kReservingReads and kFewerTrips.
+// Also has the fields for reservations, and BatchRequest::refreshes and companions.
 constexpr uint8_t kReservingVersion = 5;
-// Also has Unavailable::overloaded, which nodes before cluster format 8 cannot read.
+// Also has Unavailable::overloaded and HoldReply::refused.
 constexpr uint8_t kOverloadVersion = 6;
-// Also has the fields of RangeInfo that came with Feature::kPlacementGoals.
+// Also has the fields of RangeInfo for placement goals.
 constexpr uint8_t kGoalVersion = 7;
 // Also has the fields for gap locks.
 constexpr uint8_t kGapVersion = 8;

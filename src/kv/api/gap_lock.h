@@ -1,5 +1,5 @@
 // Gap locks: an insert's lock can also cover the empty keys around it, so that the gateway inserts
-// there without asking (ADR 34). They need Feature::kFewerTrips.
+// there without asking (ADR 34).
 #pragma once
 
 #include <cstdint>

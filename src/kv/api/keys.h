@@ -104,8 +104,7 @@ Key Comment(uint64_t object, uint64_t part);
 Span Comments();
 Span CommentsOn(uint64_t object);
 bool DecodeComment(KeyView key, uint64_t* object, uint64_t* part);
-// Whether there are schema leases on the key (HoldRequest). Before cluster format 8, ranges may
-// respect only those on the catalog.
+// Whether there are schema leases on the key (HoldRequest).
 inline bool MayBeLeased(KeyView key) {
   return key.starts_with(kCatalogPrefix) ||
          (key.starts_with(kSystemPrefix) && key == InitialSettings());

@@ -53,10 +53,9 @@ struct TxnMeta {
   // Who holds what, for people: "pgbench (pid 71)". Not interpreted.
   std::string label;
   // Part of a long job, which yields to transactions (server/budget/admission.h).
-  // Feature::kPlacement.
   bool background = false;
   // If a locking read meets a newer version, the range may move read_ts just above it instead of
-  // refusing. The gateway then refreshes its earlier reads. Feature::kPlacement.
+  // refusing. The gateway then refreshes its earlier reads.
   bool can_pass_newer = false;
 };
 
@@ -64,7 +63,7 @@ struct GetRequest {
   Key key;
   LockStrength lock = LockStrength::kNone;
   WaitPolicy wait = WaitPolicy::kBlock;
-  // What the reader relies on; the reply has the whole value. Feature::kColumnReads.
+  // What the reader relies on; the reply has the whole value.
   ColumnMask columns = kAllColumns;
   GapWish gap = {};  // only in the first request of a batch
 };
@@ -99,7 +98,7 @@ struct RefreshRequest {
   std::vector<Span> spans;
   Timestamp from;
   HeldKeys held = {};
-  // These keys may have newer versions, if the columns are the same. Feature::kColumnReads.
+  // These keys may have newer versions, if the columns are the same.
   std::vector<ColumnRead> column_reads = {};
 };
 
@@ -130,11 +129,11 @@ struct CommitRequest {
 struct RollbackRequest {
   // Where its locks may be, if there are several ranges.
   std::vector<Span> locks = {};
-  // If not empty, it only ends the reservations of these. Feature::kReservingReads.
+  // If not empty, it only ends the reservations of these.
   std::vector<TxnId> reservers = {};
 };
 
-// Gives up single locks of a transaction that goes on. Alone in its batch. Feature::kPlacement.
+// Gives up single locks of a transaction that goes on. Alone in its batch.
 struct KeyModes {
   Key key;
   // The modes to release. None: a request that waits for the key is refused with LockConflict.
@@ -167,7 +166,7 @@ struct BulkWriteRequest {
   // Part of the transaction after all: each key is in a span that it has staged at the timestamp
   // (StageSpansRequest), else TxnAborted.
   bool staged = false;
-  // In place of `writes`; gateways send them where no node of an earlier release can get them.
+  // In place of `writes`, if it is not staged. A restarted node of release 0.5 may send `writes`.
   SortedRows rows = {};
 };
 
@@ -284,7 +283,7 @@ struct CommittedRequest {
 struct HoldRequest {
   std::vector<Guard> guards;
   // From a distant gateway: the range answers for each guard, and keeps its lease further ahead.
-  // Otherwise it grants all or none. Feature::kPlacementGoals.
+  // Otherwise it grants all or none.
   bool from_afar = false;
 };
 
@@ -292,13 +291,12 @@ struct HoldRequest {
 // `key`: where they wait, their gateways know. Alone in its batch.
 struct WaitsRequest {
   Key key;
-  bool with_reservations = false;  // Feature::kReservingReads
+  bool with_reservations = false;
 };
 // To the gateway of the transaction, not to a range: which locks it asks for now, and whether its
 // commit is under way. The header's read_ts: where the asker knows it to have committed, and waits
 // for an intent of it all the same.
 struct WantsRequest {
-  // The fields need Feature::kReservingReads.
   Inquiry inquiry = Inquiry::kLocks;
   Key key = {};
   std::vector<Span> reads = {};  // with kOvertaken: what that commit has read
@@ -333,7 +331,7 @@ struct BatchRequest {
   TxnMeta txn;
   std::vector<Guard> guards;
   std::vector<Request> requests;
-  // Ranges ignore the rest, which is for their node and needs Feature::kPlacement.
+  // Ranges ignore the rest, which is for their node.
   // See ScanOptions::program, and IsForwardedUpdate in request_info.h.
   std::string program = {};
   // With a single scan: the node tries to lock the page's rows, without waiting. It adds an
@@ -343,7 +341,6 @@ struct BatchRequest {
   // With a StageRequest, so that ranges that are written together can be led together.
   AnchorRange anchor = {};
 
-  // The rest needs Feature::kShortCommits.
   // If not empty, this is a node batch (node_batch.h), and each request goes to its own range.
   std::vector<RangeId> ranges = {};
   // The gateway, if it accepts a reply to a commit or stage with BatchResponse::awaited.
@@ -352,12 +349,11 @@ struct BatchRequest {
   int64_t value_bytes_max = 0;
   // If positive, all requests are locking gets with WaitPolicy::kSkip, and those after so many are
   // spares: the node tries the next one for each that it skips. Only the gets that it has tried
-  // have replies. Needs Feature::kSpareLocks.
+  // have replies.
   uint32_t locks_max = 0;
-  // Ranges look at this one. Feature::kReservingReads.
+  // Ranges look at this one.
   Queueing queueing = {};
 
-  // The rest needs Feature::kFewerTrips.
   // With TxnMeta::can_pass_newer: if read_ts moves, the node refreshes these to the new time. It
   // adds an EmptyReply if all have passed.
   std::vector<RangeRefresh> refreshes = {};
@@ -446,7 +442,7 @@ struct NotLeaseholder {
 // down. The request had no effect.
 struct Unavailable {
   std::string reason;
-  // The leaseholder works, but has reached a limit. Other nodes learn it from cluster format 8 on.
+  // The leaseholder works, but has reached a limit.
   bool overloaded = false;
 };
 struct ReadUncertain {

@@ -2,7 +2,7 @@
 // of what it has read, then its writes. The node starts the writes only if all checks have passed.
 // See BatchRequest::ranges, and ADR 6 for why recovery may rely on that.
 //
-// With Feature::kFewerTrips the write may be an exact commit, which is then abortable.
+// The write may be an exact commit, which is then abortable.
 #pragma once
 
 #include <functional>

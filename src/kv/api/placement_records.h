@@ -1,5 +1,5 @@
 // What operators have decided about nodes and range boundaries. The records are ordinary keys in
-// range 1, written from cluster format 6 on, and the planner reads them.
+// range 1, and the planner reads them.
 #pragma once
 
 #include <cstdint>
@@ -51,7 +51,7 @@ class NodeLocations {
   std::map<NodeId, std::string> staying_;
 };
 
-// A boundary without a record was made before format 6, and is kept.
+// A boundary without a record, as old stores have them, is kept.
 struct BoundaryRecord {
   // It was made by SPLIT AT, and stays until UNSPLIT or DROP.
   bool kept = false;

@@ -1,5 +1,5 @@
 // What SQL, gateways and ranges tell each other about reservations (ADR 26). None of it can change
-// what a validation decides. Whatever travels between nodes needs Feature::kReservingReads.
+// what a validation decides.
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // One record in range 1 for each tablespace that has a span or options, pg_default included. SQL
-// writes it in the transaction of its DDL, and the planner reads it. Feature::kPlacementGoals.
+// writes it in the transaction of its DDL, and the planner reads it.
 #pragma once
 
 #include <map>

@@ -324,8 +324,8 @@ class Txn {
   virtual void RollbackTo(SavepointToken savepoint) = 0;
   virtual void Release(SavepointToken savepoint) = 0;
   virtual LockMarkPtr MarkLocks() = 0;
-  // Releases the locks that were taken since, in the background; before Feature::kPlacement they
-  // stay. REQUIRES: the writes since then are rolled back.
+  // Releases the locks that were taken since, in the background.
+  // REQUIRES: the writes since then are rolled back.
   virtual void ReleaseLocksSince(const LockMark& mark, const TableModesInUse& tables) = 0;
 
   // Makes a Commit with writes run `step` before it can take effect, but after the long part of a
@@ -382,7 +382,7 @@ class Db {
 
   // Returns a page of the changes to `span` in (after, upto]; see changes.h. Fails with
   // kSnapshotTooOld if versions above `after` were collected (see keys::ProtectedTime) or cleared.
-  // REQUIRES: `after` is not empty, `upto` is not ahead of Now, and ClusterFormat::kPlacement.
+  // REQUIRES: `after` is not empty, and `upto` is not ahead of Now.
   virtual Task<KvResult<ChangePage>> Changes(Span /*span*/, Timestamp /*after*/,
                                              Timestamp /*upto*/) {
     co_return Error{.message = "this store has no history"};

@@ -19,13 +19,12 @@ namespace steno::cluster {
 
 struct Order {
   enum class Kind : uint8_t {
-    kAdd,     // a learner on `node`, or its non-voter, to replace `replica` if that is valid
-    kRemove,  // `replica`; if that is the leader, it transfers its lease instead
-    kBump,    // only raises the generation: stores the factor, aborts a merge, or thaws
-    kFreeze,  // for a merge into `other`
-    kMerge,   // the frozen `other` into this range
-    kAudit,   // every replica reports its checksum under `audit`
-    // These need Feature::kPlacementGoals.
+    kAdd,          // a learner on `node`, or its non-voter, to replace `replica` if that is valid
+    kRemove,       // `replica`; if that is the leader, it transfers its lease instead
+    kBump,         // only raises the generation: stores the factor, aborts a merge, or thaws
+    kFreeze,       // for a merge into `other`
+    kMerge,        // the frozen `other` into this range
+    kAudit,        // every replica reports its checksum under `audit`
     kSetGoal,      // `other` has the goal's fields, and the replicas that are outside its regions
     kAddNonVoter,  // on `node`, in place of the non-voter `replica` if that is valid
   };

@@ -10,9 +10,9 @@ namespace steno::range {
 namespace {
 
 constexpr uint8_t kVersion = 1;
-// Version 1 followed by the fields of cluster format 6. It is written only if one of them is set.
+// Version 1 followed by the fields for moves and merges. It is written only if one of them is set.
 constexpr uint8_t kVersionOfPlacement = 2;
-// Version 2 followed by the fields of Feature::kPlacementGoals, likewise.
+// Version 2 followed by the fields of placement goals, likewise.
 constexpr uint8_t kVersionOfGoals = 3;
 constexpr uint8_t kNonVoterBit = 1;
 constexpr uint8_t kOutsideBit = 2;

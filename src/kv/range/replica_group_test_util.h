@@ -13,7 +13,6 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/raft/memory_log_storage.h"
 #include "kv/range/apply/split.h"
@@ -112,10 +111,6 @@ class TestMember : public ReplicaHost {
                   absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) override {
     done({});
   }
-  bool Has(kv::Feature feature) override {
-    if (feature == kv::Feature::kSeveralRanges) return may_split;
-    return feature == kv::Feature::kIntentTraces && writes_traces;
-  }
   void OnSplit(Split split) override { splits.push_back(std::move(split)); }
   void SendReadLease(kv::NodeId, const ReadLeaseMessage& message) override {
     read_lease_messages.push_back(message);
@@ -138,8 +133,6 @@ class TestMember : public ReplicaHost {
   absl::Status serving;
   absl::Status writing;
   absl::Status freeing;
-  bool may_split = true;
-  bool writes_traces = true;
   std::vector<Split> splits;  // that it has applied since it began
   std::vector<kv::Span> cleared;
   std::vector<ReadLeaseMessage> read_lease_messages;  // that it has sent

@@ -11,9 +11,6 @@
 #include "kv/api/messages.h"
 #include "runtime/executor.h"
 
-namespace steno::kv {
-enum class Feature : uint8_t;
-}
 namespace steno::mvcc {
 struct VersionChanges;
 }
@@ -66,8 +63,6 @@ class ReplicaHost {
   // `done` must not refer to the replica.
   virtual void FindRanges(kv::BatchRequest request,
                           absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) = 0;
-  // See kv::ClusterFeatures.
-  virtual bool Has(kv::Feature feature) = 0;
   // The engine holds the state of a range that was split off, and nobody serves it yet.
   virtual void OnSplit(Split split) = 0;
   // The command at `index` was applied, and no later one of the range has begun.

@@ -20,9 +20,6 @@ inline constexpr uint64_t kApplyHereBytesMax = 64 << 10;
 inline constexpr uint64_t kSstBytesMin = 1 << 20;
 inline constexpr int64_t kReadLeaseQuietNs = 1'000'000'000;
 
-inline constexpr char kOlderNodeMayRemain[] =
-    "a node runs an earlier release or is unreachable, and the upgrade is not finalized";
-
 struct ReplicaStats {
   uint64_t reads = 0;
   uint64_t commits = 0;

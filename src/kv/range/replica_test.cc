@@ -3,7 +3,6 @@
 // `leader`: the one of the highest term.
 //   group N [steps=K] [here=BYTES] [keys=K-K] N replicas, nobody leads; pieces of K keys; what is
 //                                             larger is applied away from the strand
-//   no-traces N                               some node cannot read them, as far as N knows
 //   elect N                                   N campaigns
 //   tick [N] [times=K]                        100 ms pass; all replicas, or only N, notice
 //   pause MS                                  time passes, and nobody notices
@@ -23,7 +22,7 @@
 //   stage ID at=N txn=X ts=MS put=(K=V) [record] | resolve ID at=N txn=X ts=MS k=K [commit]
 //   record ID at=N txn=X ts=MS [commit | abort] [resolve=K]    its anchor is `a`
 //   describe ID at=N txn=X k=K | split ID at=N txn=X k=K right=R
-//   ranges [splitting=no|ok]                  what each engine says of ranges, and what each
+//   ranges                                    what each engine says of ranges, and what each
 //                                             replica has told its store of splits
 //   rollback ID at=N txn=X | heartbeat ID at=N txn=X | reserve ID at=N txn=X k=K
 //   collect N below=MS                        it raises the GC threshold, if it leads
@@ -168,8 +167,6 @@ class ReplicaRunner : public datadriven::Runner {
         member.not_leading.insert(kv::NodeId(static_cast<uint32_t>(Number(node))));
       }
       member.replica().GiveLeadershipAway(TransferReason::kEvacuate);
-    } else if (name == "no-traces") {
-      member.writes_traces = false;
     } else if (name == "clock") {
       member.clock().JumpWall(command.IntArg("ms") * 1000);
     } else if (name == "disk") {
@@ -271,8 +268,6 @@ class ReplicaRunner : public datadriven::Runner {
     std::string out;
     for (int n = 1; n <= group_->size(); ++n) {
       TestMember& member = group_->member(n);
-      const std::string why = command.Arg("splitting", "");
-      if (!why.empty()) member.may_split = why == "ok";
       for (const kv::RangeId range : RangesIn(member.engine())) {
         absl::StrAppend(&out, n, ": ", ReadDescriptor(member.engine(), range)->ToString(), "\n");
       }

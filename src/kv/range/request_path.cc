@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "base/check.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/request_info.h"
 #include "kv/concurrency/gap_table.h"
 #include "kv/range/declare.h"
@@ -205,11 +204,8 @@ bool RequestPath::WaitsForIntent(PendingRequest* pending) {
   }
   const kv::Timestamp limit =
       std::max(txn.read_ts, std::min(txn.uncertainty_limit, pending->clock_at_arrival));
-  const auto passing = parts_.host().Has(kv::Feature::kIntentTraces)
-                           ? IntentTable::Passing::kSettles
-                           : IntentTable::Passing::kWaits;
   std::optional<IntentTable::Wait> wait = intents.WhyWait(
-      pending->request, limit, passing, pending->arrived_ns, now_ns, parts_.host().RoundTripNs());
+      pending->request, limit, pending->arrived_ns, now_ns, parts_.host().RoundTripNs());
   if (!wait.has_value()) return false;
   if (wait->refusal.has_value()) {
     Finish(pending->id, kv::Refusal(*std::move(wait->refusal)));

@@ -141,7 +141,7 @@ kv::Borrowed ReadLeaseBroker::NoteRead(kv::RangeId range, kv::KeyView key, bool 
 
 void ReadLeaseBroker::Ask(kv::RangeId range, std::vector<kv::Key> indexes) {
   range::Replica* const replica = parts_.replicas.Find(range);
-  if (replica == nullptr || !parts_.options.features->Has(kv::Feature::kClosedTime)) return;
+  if (replica == nullptr) return;
   replica->read_leases().Ask(std::move(indexes));
 }
 

@@ -56,18 +56,6 @@ TEST(Split, BothHalvesServeWithinMoments) {
   ExpectEqualReplicas(&group);
 }
 
-TEST(Split, IsRefusedWhereANodeHasNotSaidThatItCan) {
-  StoreGroup group({.nodes = 2});
-  ASSERT_TRUE(PutRows(&group, 0, 2));
-  group.Kill(2);
-  group.AddNode();
-  group.Cut(3, true);
-  const auto refused =
-      group.Execute(1, {3, 3}, kv::SplitRequest{.key = RowKey(1), .right = kv::RangeId(2)});
-  ASSERT_TRUE(refused.has_value() && !refused->ok());
-  EXPECT_TRUE(std::holds_alternative<kv::CannotSplit>(refused->refusal()));
-}
-
 // The engine has flushed nothing of either half.
 TEST(Split, IsThereAfterAPowerCutOfAll) {
   StoreGroup group({.nodes = 3});

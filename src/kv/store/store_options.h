@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "kv/api/cluster_features.h"
 #include "kv/storage/raft_log.h"
 #include "kv/store/messenger.h"
 #include "kv/store/policies/history_limits.h"
@@ -78,14 +77,11 @@ struct StoreOptions {
   // empty.
   std::function<int64_t()> range_max_bytes;
   std::function<void(kv::Key, absl::AnyInvocable<void(bool)> done)> split;
-  const kv::ClusterFeatures* features = kv::AllFeatures();
   // Bytes per second that the store receives in snapshots. May be empty: no limit.
   std::function<int64_t()> snapshot_rate;
   // The size of the disk that free_bytes describes. May be empty.
   std::function<int64_t()> disk_bytes;
   std::string locality;
-  // If set, what the planner is told instead until it can be no release that lacks goals.
-  std::optional<std::string> locality_until_finalized;
   // Transactions over several ranges have left these intents, and their gateways seem to have
   // ended: somebody has to settle them. Must not block. May be empty: who meets one does.
   std::function<void(std::vector<kv::IntentInWay>)> on_left_behind;

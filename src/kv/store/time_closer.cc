@@ -39,7 +39,6 @@ void TimeCloser::Tick() {
   const int64_t now_ns = parts_.NowNs();
   if (now_ns < next_ns_ || LagUs() == 0) return;
   next_ns_ = now_ns + IntervalUs() * 1000 - parts_.options.tick_ns / 2;
-  if (!parts_.options.features->Has(kv::Feature::kClosedTime)) return;
   gateways_[parts_.options.node] = {.heard_ns = now_ns,
                                     .has_stale_readers = now_ns < stale_readers_until_ns_,
                                     .reads_from = parts_.options.reads_from()};

@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/lock_only.h"
 #include "kv/txn/errors.h"
@@ -69,10 +68,7 @@ GetResult FromBuffer(const std::optional<std::string>& write) {
 
 // Leaves the keys of a MultiGet with GetOptions::locks_max that one request can try.
 void LimitSpares(const TxnContext& context, std::vector<Key>* keys, kv::GetOptions* options) {
-  size_t most = options->locks_max;
-  if (context.features->Has(kv::Feature::kSpareLocks)) {
-    most = std::max(most, context.thresholds.batch_keys);
-  }
+  const size_t most = std::max<size_t>(options->locks_max, context.thresholds.batch_keys);
   keys->resize(std::min(keys->size(), most));
   if (keys->size() <= options->locks_max) options->locks_max = 0;
 }
@@ -145,8 +141,8 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
 // Returns the columns that a read with these options relies on.
 static kv::ColumnMask ColumnsRead(const TxnState& txn, const kv::GetOptions& options) {
   const kv::ColumnMask columns = kv::kPresence | (options.only_presence ? 0 : options.columns);
-  const bool narrows = columns != kv::kAllColumns && options.lock == LockStrength::kNone &&
-                       !txn.is_weak() && txn.context()->features->Has(kv::Feature::kColumnReads);
+  const bool narrows =
+      columns != kv::kAllColumns && options.lock == LockStrength::kNone && !txn.is_weak();
   return narrows ? columns : kv::kAllColumns;
 }
 
@@ -285,8 +281,7 @@ Task<KvResult<bool>> Coordinator::SendGets(std::vector<Key> keys, std::vector<si
   // One read, however many batches it takes.
   const kv::ColumnMask columns = ColumnsRead(txn_, options);
   view->recent.AddKeys(columns);
-  const bool is_limited = options.bytes_max > 0 && asked.size() > 1 &&
-                          txn_.context()->features->Has(kv::Feature::kShortCommits);
+  const bool is_limited = options.bytes_max > 0 && asked.size() > 1;
   int64_t bytes_left = options.bytes_max;
   for (size_t begin = 0; begin < asked.size(); begin += txn_.context()->thresholds.batch_keys) {
     if (is_limited && bytes_left <= 0) {

@@ -22,12 +22,6 @@ namespace {
 
 using kv::KvResult;
 
-TxnContext ForEarlierRelease(TxnContext context) {
-  context.overflow = nullptr;
-  context.commits_prove_guards = false;
-  return context;
-}
-
 }  // namespace
 
 GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor, Rng rng,
@@ -39,8 +33,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                    &background_),
       deadlocks_(router, clock, executor, &background_),
       guard_holds_(router, clock, executor, &background_,
-                   {.features = options.features,
-                    .thresholds = options.thresholds,
+                   {.thresholds = options.thresholds,
                     .farthest_us = options.round_trip_us,
                     .round_trip_to_us = options.round_trip_to_us}),
       open_reads_(clock),
@@ -49,13 +42,10 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
       commit_floor_(std::make_unique<CommitFloor>(clock, options.round_trip_us)),
       commit_news_(&context_),
       settle_together_(
-          router, &clock->clock(), executor, &background_, options.features,
+          router, &clock->clock(), executor, &background_,
           {options.thresholds.unsettled_keys, options.closed_lag_us, options.round_trip_us}),
       clock_exchange_(router, clock, executor, &background_, options.peers,
-                      [features = options.features, are_alive = options.peers_are_alive] {
-                        return features->Has(kv::Feature::kPlacement) &&
-                               (!are_alive || are_alive());
-                      }),
+                      [are_alive = options.peers_are_alive] { return !are_alive || are_alive(); }),
       stale_read_time_(options.stale_read_time),
       retention_horizon_(options.retention_horizon),
       context_{.db = this,
@@ -75,7 +65,6 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .contended = &contended_,
                .reservers = &reservers_,
                .gap_locks = &gap_locks_,
-               .features = options.features,
                .overflow = options.overflow,
                .thresholds = options.thresholds,
                .node = options.node,
@@ -85,7 +74,6 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .round_trip_us = options.round_trip_us,
                .executor = executor,
                .background = &background_},
-      earlier_context_(ForEarlierRelease(context_)),
       rng_(rng),
       loads_(this, &clock->clock(), executor, options.thresholds, options.loads) {}
 
@@ -102,10 +90,7 @@ std::unique_ptr<kv::Txn> GatewayDb::Begin(kv::TxnOptions options) {
   if (!options.as_of.empty()) {
     return std::make_unique<HistoricalTxn>(&context_, NewTxnId(), std::move(options));
   }
-  const bool earlier = !context_.features->Has(kv::Feature::kWeakIsolation);
-  if (earlier) options.isolation = kv::Isolation::kSerializable;
-  return std::make_unique<Coordinator>(earlier ? &earlier_context_ : &context_, NewTxnId(),
-                                       std::move(options));
+  return std::make_unique<Coordinator>(&context_, NewTxnId(), std::move(options));
 }
 
 static Task<KvResult<int64_t>> AdvanceCounter(kv::Txn* txn, kv::Key key, int64_t count) {

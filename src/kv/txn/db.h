@@ -38,7 +38,6 @@ struct GatewayOptions {
   OverflowSpace* overflow = nullptr;
   // The fast path for reads at this node. If null, every read is a request.
   kv::LocalReads* local = nullptr;
-  const kv::ClusterFeatures* features = kv::AllFeatures();
   Thresholds thresholds = {};
   ClockExchange::Peers peers = nullptr;
   // Returns whether every node of the cluster is among them, and has been heard from lately. If
@@ -137,7 +136,6 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   const std::function<kv::Timestamp(int64_t)> stale_read_time_;
   const std::function<kv::Timestamp(int64_t)> retention_horizon_;
   const TxnContext context_;
-  const TxnContext earlier_context_;  // without Feature::kWeakIsolation
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
   // Last, because their tasks hold transactions, which use the other members until they end. Any

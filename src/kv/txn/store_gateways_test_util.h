@@ -5,7 +5,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -67,12 +66,7 @@ class StoreGateways {
   std::function<int64_t(const kv::BatchRequest&)> delay_ns;
   // Whether gateways hear of it where somebody waits for their intents.
   bool tells_of_intents = false;
-  // What the gateways take the cluster to have.
-  struct Features final : kv::ClusterFeatures {
-    bool Has(kv::Feature feature) const override { return !missing.contains(feature); }
-    std::set<kv::Feature> missing;
-  } features;
-  // The leaseholder of this range refuses span intents, as one of release 0.2 may.
+  // The leaseholder of this range refuses span intents, as one of release 0.5 may after a restart.
   kv::RangeId refuses_spans;
 
  private:
@@ -93,7 +87,6 @@ class StoreGateways {
           db(&router, &clock, &of->executor_, Rng(node.value()),
              {.node = node,
               .overflow = of->overflow,
-              .features = &of->features,
               .thresholds = of->thresholds,
               .closed_lag_us = [of] { return of->closed_lag_us; },
               .goals = of->goals,

@@ -14,9 +14,6 @@
 #include "kv/txn/thresholds.h"
 #include "kv/txn/write_buffer.h"
 
-namespace steno::kv {
-class ClusterFeatures;
-}  // namespace steno::kv
 namespace steno::txn {
 
 class ClockExchange;
@@ -48,12 +45,9 @@ struct TxnContext {
   ContendedSites* contended = nullptr;
   OpenReservers* reservers = nullptr;
   GapLocks* gap_locks = nullptr;
-  const kv::ClusterFeatures* features = nullptr;
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;
   Thresholds thresholds = {};
-  // Whether every node reads CommitRequest::held.
-  bool commits_prove_guards = true;
   // This node, and what it can read by itself; null: everything is asked for by requests.
   kv::NodeId node = {};
   kv::LocalReads* local = nullptr;

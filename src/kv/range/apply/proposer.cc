@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/range/apply/split.h"
 #include "kv/range/leases/read_leases.h"
@@ -119,7 +118,6 @@ std::optional<kv::Refusal> Proposer::CheckSplit(const kv::SplitRequest& request,
   if (request.key < kv::KeyView(&kv::keys::kTablePrefix, 1)) {
     return kv::CannotSplit{"what is not in a table stays in one range"};
   }
-  if (!parts_.host().Has(kv::Feature::kSeveralRanges)) return kv::CannotSplit{kOlderNodeMayRemain};
   // The request may be a duplicate whose range was created and merged away again. Stores would drop
   // a second range with that id, rows included. A split counts as served at `sent`, so the lease of
   // every later owner of the key begins above it.

@@ -30,7 +30,7 @@ class StageEvaluation : public Evaluation {
       if (steps <= 0) return std::nullopt;
       const kv::Key& key = request_.writes[looked_at_].key;
       // Both kinds of intent are stored under keys::Intent. This is a refusal and not a CHECK
-      // because a gateway of release 0.2 can ask for it.
+      // because the request comes from another node.
       if (context.state->intents().HasSpanOf(context.txn->id, key)) {
         return kv::Refusal(kv::TxnAborted{"an earlier attempt to commit left span intents"});
       }

@@ -8,7 +8,6 @@
 
 #include "base/check.h"
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/error.h"
 #include "kv/api/keys.h"
 #include "kv/api/load_keys.h"
@@ -136,7 +135,7 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
       .reader = options.engine,
       .state = &parts_.state,
       .cache = &parts_.state.cache(),
-      .ssts = parts_.host().Has(kv::Feature::kSstsInLog) ? options.engine : nullptr,
+      .ssts = options.engine,
       .sst_bytes_min = options.sst_bytes_min,
       .sizes = options.sizes,
       .txn = &pending.request.txn,
@@ -160,13 +159,6 @@ EvalContext Evaluator::Context(const PendingRequest& pending) {
 }
 
 std::optional<EvalResult> Evaluator::Continue(PendingRequest* pending) {
-  // Gateways of release 0.2 send span intents without asking the features, and rely on a refusal.
-  // It must not come from one of several ranges: the others would have accepted theirs.
-  if (std::holds_alternative<kv::StageSpansRequest>(pending->first()) &&
-      HoldsAllKeys(parts_.state.descriptor().span) &&
-      !parts_.host().Has(kv::Feature::kSeveralRanges)) {
-    return EvalResult(kv::Refusal(kv::CannotSplit{kOlderNodeMayRemain}));
-  }
   const int64_t begin_ns = parts_.NowNs();
   const int64_t slice_ns = SliceNsOf(pending->request.txn);
   int64_t left = parts_.options.evaluation_steps;

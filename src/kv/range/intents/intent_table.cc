@@ -64,14 +64,13 @@ bool SeesNewest(const kv::Request& request) {
 
 // Whether it can do with an intent whose transaction has committed. A read sees what that stands
 // for. Who writes the key settles it first, if it stands where the writer has read, or below.
-bool LooksPast(const kv::Request& request, const IntentTable::Held& held, kv::Timestamp read_ts,
-               IntentTable::Passing passing) {
+bool LooksPast(const kv::Request& request, const IntentTable::Held& held, kv::Timestamp read_ts) {
   if (!held.committed) return false;
   if (std::holds_alternative<kv::GetRequest>(request)) return true;
   if (std::holds_alternative<kv::ScanRequest>(request)) return true;
   const bool writes = std::holds_alternative<kv::StageRequest>(request) ||
                       std::holds_alternative<kv::CommitRequest>(request);
-  return writes && passing == IntentTable::Passing::kSettles && held.ts <= read_ts;
+  return writes && held.ts <= read_ts;
 }
 
 // What ends transactions looks for their intents, and a refresh fails over those of others.
@@ -288,14 +287,14 @@ void IntentTable::DropReserved(int64_t now_ns) {
 }
 
 const IntentTable::Entry* IntentTable::FindInWay(const kv::BatchRequest& batch,
-                                                 const kv::Request& request, kv::Timestamp limit,
-                                                 Passing passing) const {
+                                                 const kv::Request& request,
+                                                 kv::Timestamp limit) const {
   const Entry* found = nullptr;
   const bool newest = SeesNewest(request);
   const auto in_way = [&](const Entry& entry) {
     const Held& held = entry.second;
     return held.txn != batch.txn.id && (newest || held.ts <= limit) &&
-           !LooksPast(request, held, batch.txn.read_ts, passing);
+           !LooksPast(request, held, batch.txn.read_ts);
   };
   kv::VisitSpans(request, [&](kv::KeyView start, kv::KeyView end) {
     if (found != nullptr) return;
@@ -338,9 +337,8 @@ std::optional<IntentTable::Wait> IntentTable::WhyHeldBack(const kv::BatchRequest
 }
 
 std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& batch,
-                                                      kv::Timestamp limit, Passing passing,
-                                                      int64_t arrived_ns, int64_t now_ns,
-                                                      int64_t round_trip_ns) const {
+                                                      kv::Timestamp limit, int64_t arrived_ns,
+                                                      int64_t now_ns, int64_t round_trip_ns) const {
   if (Passes(batch.requests[0])) return std::nullopt;
   const Entry* found = nullptr;
   for (const kv::Guard& guard : batch.guards) {
@@ -348,7 +346,7 @@ std::optional<IntentTable::Wait> IntentTable::WhyWait(const kv::BatchRequest& ba
     if (at != nullptr && at->second.txn != batch.txn.id) found = at;
   }
   for (const kv::Request& request : batch.requests) {
-    if (found == nullptr && size() > 0) found = FindInWay(batch, request, limit, passing);
+    if (found == nullptr && size() > 0) found = FindInWay(batch, request, limit);
   }
   if (found == nullptr) return WhyHeldBack(batch, now_ns);
   const auto& [key, held] = *found;

@@ -70,8 +70,6 @@ class IntentTable {
     kv::TxnId trace_of;  // none: it is an intent
     std::optional<Held> held;
   };
-  // Whether a committed transaction's intent may be settled by who writes its key next.
-  enum class Passing : uint8_t { kWaits, kSettles };
   struct Wait {
     kv::Key key;                             // whose intent is in the way
     int64_t until_ns = 0;                    // when to look again at the latest
@@ -136,7 +134,7 @@ class IntentTable {
 
   // What the batch has to wait for. `limit`: up to where its reads are uncertain, not below its
   // read timestamp; `arrived_ns`: since when it is here.
-  std::optional<Wait> WhyWait(const kv::BatchRequest& batch, kv::Timestamp limit, Passing passing,
+  std::optional<Wait> WhyWait(const kv::BatchRequest& batch, kv::Timestamp limit,
                               int64_t arrived_ns, int64_t now_ns, int64_t round_trip_ns = 0) const;
 
  private:
@@ -151,7 +149,7 @@ class IntentTable {
 
   const Entry* FindAt(kv::KeyView key) const;
   const Entry* FindInWay(const kv::BatchRequest& batch, const kv::Request& request,
-                         kv::Timestamp limit, Passing passing) const;
+                         kv::Timestamp limit) const;
   std::optional<Wait> WhyHeldBack(const kv::BatchRequest& batch, int64_t now_ns) const;
 
   HeldByKey held_;

@@ -33,8 +33,7 @@ bool FollowerReads::CanServe(const kv::BatchRequest& request) const {
   if (!KeyBounds(request).Within(parts_.state.descriptor().span)) return false;
   const IntentTable& intents = parts_.state.intents();
   const int64_t now_ns = parts_.NowNs();
-  return intents.empty() ||
-         !intents.WhyWait(request, txn.read_ts, IntentTable::Passing::kWaits, now_ns, now_ns);
+  return intents.empty() || !intents.WhyWait(request, txn.read_ts, now_ns, now_ns);
 }
 
 void FollowerReads::Execute(kv::BatchRequest request, PendingRequest::Done done) {

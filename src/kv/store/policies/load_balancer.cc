@@ -101,16 +101,13 @@ kv::NodeId AssignToLeastBusy(const std::vector<kv::NodeId>& targets,
 
 LoadBalancer::LoadBalancer(const StoreParts& parts)
     : parts_(parts),
-      split_queue_(
-          {.engine = parts.options.engine,
-           .clock = &parts.options.clock->clock(),
-           .collector = parts.options.collector,
-           .post = [this](Work work) { parts_.strand.Post(std::move(work)); },
-           .max_bytes = parts.options.range_max_bytes,
-           .may_split =
-               [this] { return parts_.options.features->Has(kv::Feature::kSeveralRanges); },
-           .has_others = [this] { return HasOtherLeaders(); },
-           .split = parts.options.split}),
+      split_queue_({.engine = parts.options.engine,
+                    .clock = &parts.options.clock->clock(),
+                    .collector = parts.options.collector,
+                    .post = [this](Work work) { parts_.strand.Post(std::move(work)); },
+                    .max_bytes = parts.options.range_max_bytes,
+                    .has_others = [this] { return HasOtherLeaders(); },
+                    .split = parts.options.split}),
       partners_(parts.options.node),
       home_leases_(parts.options.tuning.home_stable_ns) {}
 

@@ -42,10 +42,6 @@ bool HasFlushedRegions(const storage::Engine& engine, const range::RangeDescript
   return flushed.has_value() && flushed->goal.regions == descriptor.goal.regions;
 }
 
-kv::NodeId PartnerOf(const cluster::Order& order, const StoreOptions& options) {
-  return options.features->Has(kv::Feature::kVoterPairs) ? order.partner() : kv::NodeId();
-}
-
 void Propose(range::Replica* replica, cluster::ReplicaChange change) {
   replica->proposer().ProposeReplicaChange(std::move(change.steps), change.after);
 }
@@ -74,9 +70,7 @@ cluster::StoreReport PlacementAgent::Exchange(const cluster::PlannerRequest& req
   cluster::StoreReport report;
   report.life = life_;
   report.version = version_;
-  report.locality = options.features->Has(kv::Feature::kPlacementGoals)
-                        ? options.locality
-                        : options.locality_until_finalized.value_or(options.locality);
+  report.locality = options.locality;
   report.accepts = !disk.full() && !parts_.health.draining() && parts_.health.CheckClock().ok();
   report.damaged = parts_.health.damage_watch().damaged();
   if (disk.full()) {
@@ -195,7 +189,7 @@ void PlacementAgent::Execute(const cluster::Order& order) {
 // The planner may be wrong about the goal or about a node's region, so both are checked again.
 void PlacementAgent::AddReplica(range::Replica* replica, const range::RangeDescriptor& descriptor,
                                 const cluster::Order& order) {
-  const kv::NodeId partner = PartnerOf(order, parts_.options);
+  const kv::NodeId partner = order.partner();
   for (const kv::NodeId node : {order.node, partner}) {
     if (!node.valid() || descriptor.goal.Allows(parts_.options.messenger->RegionOf(node))) continue;
     LOG_WARN("store: no replica is added outside its regions range={} node={}", order.range.value(),
@@ -235,7 +229,7 @@ void PlacementAgent::ContinueRemoval(range::Replica* replica) {
   const range::RangeView view = replica->View();
   const bool is_current = view.leads && view.descriptor->generation == order.generation &&
                           parts_.NowNs() - ordered_ns < range::kFollowerSilenceNs;
-  const kv::NodeId partner = PartnerOf(order, parts_.options);
+  const kv::NodeId partner = order.partner();
   if (is_current && !HasQuorumWithout(view, order.replica, ordered_ns, partner)) return;
   removals_.erase(found);
   if (!is_current) return;

@@ -145,7 +145,7 @@ bool SplitQueue::EndWindow(const range::Replica& replica, Range* range) {
 }
 
 bool SplitQueue::CanSplit(const range::Replica& replica) const {
-  if (!context_.may_split() || (context_.max_bytes && context_.max_bytes() == 0)) return false;
+  if (context_.max_bytes && context_.max_bytes() == 0) return false;
   const range::RangeView view = replica.View();
   if (view.joint) return false;
   if (replica.descriptor().FindLearner() != nullptr) return false;

@@ -42,8 +42,6 @@ class SplitQueue {
     std::function<void(Work)> post;
     // How much a range may hold; 0: nothing is split now. Empty: nothing is split by its size.
     std::function<int64_t()> max_bytes;
-    // Whether all nodes can take part in several ranges.
-    std::function<bool()> may_split;
     // Whether another node could lead a half.
     std::function<bool()> has_others;
     // Makes the key the first of a range. `done` is told whether it is, on any thread. Empty:

@@ -83,7 +83,7 @@ void Quiescer::Tick() {
     Wake(record);
     ++woken;
   }
-  if (!may_lead_ || !parts_.options.features->Has(kv::Feature::kPlacement)) return;
+  if (!may_lead_) return;
   // First, because a single replica needs it without any heartbeat.
   lease_until_ = range::Lease::Extended(lease_until_, *parts_.options.clock);
   parts_.health.clock_bound().CoverLease(lease_until_, &parts_.pipeline);

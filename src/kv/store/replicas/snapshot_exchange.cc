@@ -62,7 +62,6 @@ void SnapshotExchange::Send(range::Replica* replica, const raft::Message& reques
 
 // As many chunks as the rate allows in one round trip, and the buffers hold.
 uint64_t SnapshotExchange::Window() const {
-  if (!parts_.options.features->Has(kv::Feature::kSnapshotWindow)) return 1;
   const int64_t limit = parts_.options.snapshot_rate ? parts_.options.snapshot_rate() : 0;
   const int64_t rate = limit > 0 ? std::min(limit, kWindowRateMax) : kWindowRateMax;
   const int64_t bytes = rate * parts_.options.clock_monitor->FarthestRoundTripUs() / 1'000'000;

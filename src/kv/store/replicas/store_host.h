@@ -61,7 +61,6 @@ class StoreHost final : public range::ReplicaHost {
                   absl::AnyInvocable<void(std::vector<kv::RangeInfo>)> done) override {
     services_.parts.replicas.FindRanges(std::move(request), options().node, std::move(done));
   }
-  bool Has(kv::Feature feature) override { return options().features->Has(feature); }
   void OnSplit(range::Split split) override;
   void OnAdminCommand(const range::AdminCommand& command, uint64_t index) override {
     services_.on_admin_command(replica_.range, command, index);

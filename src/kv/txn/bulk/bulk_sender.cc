@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/txn/bulk/backup_fence.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/errors.h"
@@ -21,16 +20,6 @@ Task<void> SplitAhead(LoadSplitter* loads, const kv::SortedRows* rows) {
   while (batch.counts() && reader.Next(&key, &value)) {
     if (batch.Add(key, value.size())) co_await batch.Split(LoadSplitter::Wait::kForPlacement);
   }
-}
-
-std::vector<kv::Write> WritesOf(const kv::SortedRows& rows) {
-  std::vector<kv::Write> writes;
-  writes.reserve(rows.count());
-  kv::SortedRows::Reader reader(rows);
-  kv::KeyView key;
-  std::string_view value;
-  while (reader.Next(&key, &value)) writes.push_back({kv::Key(key), std::string(value)});
-  return writes;
 }
 
 // The commit must not expect a key that was locked while absent to be absent still.
@@ -58,17 +47,10 @@ Task<KvResult<bool>> BulkSender::BulkWrite(kv::SortedRows rows, bool must_be_abs
     views_.RenewChecks();
   }
   co_await SplitAhead(context_->loads, &rows);
-  const bool plain = !context_->features->Has(kv::Feature::kSortedRows);
-  // An earlier release evaluates a chunk in one go, and serves nobody meanwhile.
-  const int64_t chunk_bytes = plain ? kBulkChunkBytes : kv::kRowsBytes;
-  std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(rows), chunk_bytes);
+  std::vector<kv::SortedRows> chunks = kv::CutRows(std::move(rows), kv::kRowsBytes);
   for (kv::SortedRows& chunk : chunks) {
     kv::BulkWriteRequest request{.writes = {}, .must_be_absent = must_be_absent};
-    if (plain) {
-      request.writes = WritesOf(chunk);
-    } else {
-      request.rows = std::move(chunk);
-    }
+    request.rows = std::move(chunk);
     CO_RETURN_IF_ERROR(co_await SendChunk(std::move(request)));
   }
   co_return true;
@@ -84,9 +66,7 @@ Task<KvResult<bool>> BulkSender::SendChunk(kv::BulkWriteRequest chunk) {
   views_.BeginTime();
   kv::BatchRequest batch;
   batch.txn = views_.Meta();
-  kv::Span span = chunk.rows.empty()
-                      ? kv::Span{chunk.writes.front().key, chunk.writes.back().key}
-                      : kv::Span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
+  kv::Span span{kv::Key(chunk.rows.first()), kv::Key(chunk.rows.last())};
   span.end.push_back('\0');
   views_.prefetched().Drop(span);
   batch.requests.emplace_back(std::move(chunk));

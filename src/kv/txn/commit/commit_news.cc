@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "kv/api/cluster_features.h"
 #include "kv/txn/commit/commit_round.h"
 
 namespace steno::txn {
@@ -11,7 +10,6 @@ CommitNews::Item::Item(CommitNews* news, const kv::TxnId& txn, kv::Timestamp ts,
                        const std::vector<kv::Span>& spans)
     : entries_(news->entries_), txn_(txn) {
   const TxnContext& context = *news->context_;
-  if (!context.features->Has(kv::Feature::kCommitNews)) return;
   {
     absl::MutexLock lock(&entries_->mu);
     entries_->by_txn[txn_] = {ts, spans};
@@ -25,7 +23,7 @@ CommitNews::Item::~Item() {
 }
 
 bool CommitNews::OnMet(const kv::IntentMet& met) {
-  if (!met.committed_at.empty() || !context_->features->Has(kv::Feature::kCommitNews)) return false;
+  if (!met.committed_at.empty()) return false;
   Entry entry;
   {
     absl::MutexLock lock(&entries_->mu);

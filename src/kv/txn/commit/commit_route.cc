@@ -5,7 +5,7 @@ namespace steno::txn {
 CommitRoute ChooseRoute(const CommitFacts& facts) {
   if (facts.was_forwarded) return CommitRoute::kForwarded;
   if (!facts.has_writes) return CommitRoute::kReadOnly;
-  if (facts.is_large && facts.has_span_intents) return CommitRoute::kLarge;
+  if (facts.is_large) return CommitRoute::kLarge;
   if (!facts.one_range_refused) return CommitRoute::kOneRange;
   if (!facts.writes_span_ranges) return CommitRoute::kExact;
   return facts.mixes_factors ? CommitRoute::kRecordLast : CommitRoute::kStaged;

@@ -28,8 +28,6 @@ struct CommitFacts {
   bool has_writes = false;
   // The writes are too many for one command, or for an intent each.
   bool is_large = false;
-  // Every node knows span intents.
-  bool has_span_intents = true;
   // No single range has taken the reads and writes together, or not at a timestamp that will do.
   bool one_range_refused = false;
   bool writes_span_ranges = false;

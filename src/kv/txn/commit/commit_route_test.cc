@@ -11,24 +11,19 @@ namespace {
 TEST(CommitRoute, FollowsTheTable) {
   // A column for each field of CommitFacts, in their order: y, n, or either.
   constexpr std::pair<std::string_view, std::string_view> kTable[] = {
-      {"y......", "forwarded"},    //
-      {"nn.....", "read-only"},    //
-      {"nyyy...", "large"},        //
-      {"nyn.n..", "one range"},    //
-      {"nyynn..", "one range"},    //
-      {"nyn.yn.", "exact"},        //
-      {"nyynyn.", "exact"},        //
-      {"nyn.yyn", "staged"},       //
-      {"nyynyyn", "staged"},       //
-      {"nyn.yyy", "record last"},  //
-      {"nyynyyy", "record last"},
+      {"y.....", "forwarded"},  //
+      {"nn....", "read-only"},  //
+      {"nyy...", "large"},      //
+      {"nynn..", "one range"},  //
+      {"nynyn.", "exact"},      //
+      {"nynyyn", "staged"},     //
+      {"nynyyy", "record last"},
   };
-  constexpr size_t kFacts = 7;
+  constexpr size_t kFacts = 6;
   static_assert(sizeof(CommitFacts) == kFacts, "a new fact needs a column");
   for (unsigned bits = 0; bits < 1U << kFacts; ++bits) {
     const auto is_set = [bits](size_t fact) { return (bits >> fact & 1U) != 0; };
-    const CommitFacts facts{is_set(0), is_set(1), is_set(2), is_set(3),
-                            is_set(4), is_set(5), is_set(6)};
+    const CommitFacts facts{is_set(0), is_set(1), is_set(2), is_set(3), is_set(4), is_set(5)};
     int rows = 0;
     for (const auto& [pattern, route] : kTable) {
       bool matches = true;

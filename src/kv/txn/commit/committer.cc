@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/commit_expiry.h"
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/load_splitter.h"
@@ -69,8 +68,7 @@ bool RepeatsLongAnchor(const TxnContext* context, const WriteBuffer& writes) {
 // (LockAgain).
 std::vector<kv::Guard> Committer::TakeGuardsForCommit() {
   sender_.RelyOnGuards();
-  const bool can =
-      !txn_.is_weak() && context_->commits_prove_guards && context_->router->ranges().has_one();
+  const bool can = !txn_.is_weak() && context_->router->ranges().has_one();
   return can && !IsLarge() ? sender_.TakeReliedGuards() : std::vector<kv::Guard>();
 }
 
@@ -269,25 +267,6 @@ Task<KvResult<Timestamp>> Committer::CommitLarge(kv::BatchRequest batch, Timesta
     txn_.LetGo();
     co_return *txn_.writes().failure();
   }
-  // Decided before anything is sent: point intents and span intents of one transaction would share
-  // their keys, and resolving the span would drop the points.
-  facts_.has_span_intents =
-      !context_->router->ranges().has_one() || context_->features->Has(kv::Feature::kSeveralRanges);
-  if (ChooseRoute(facts_) != CommitRoute::kLarge) {
-    if (writes->bytes() > kTxnBufferBytesMax) {
-      txn_.LetGo();
-      co_return BufferTooLarge(kTxnBufferBytesMax);
-    }
-    Overflow::Reader reader(writes.get(), {kv::Key(), kv::keys::kGlobalMax});
-    std::vector<kv::Write>& all = std::get<kv::CommitRequest>(batch.requests[0]).writes;
-    for (kv::Write write;;) {
-      const KvResult<bool> more = reader.Next(&write);
-      if (!more.has_value()) co_return txn_.Fail(more.error());
-      if (!*more) break;
-      all.push_back(std::move(write));
-    }
-    co_return co_await SendCommit(std::move(batch), present_at);
-  }
   // Ranges cannot split under its span intents, so this comes first. But a new range has none of
   // the locks that a transaction at a weaker level has to prove.
   if (std::get<kv::CommitRequest>(batch.requests[0]).held.since.empty()) {
@@ -392,8 +371,7 @@ bool Committer::MayForwardUpdate(kv::KeyView key) const {
                             views_.checks() == nullptr && locks_.present_at().empty() &&
                             txn_.bulk().oldest().empty() && !locks_.held().full();
   return is_untouched && !txn_.CheckUsable() && context_->node.valid() &&
-         context_->router->ranges().FindServedApart(context_->node, key).has_value() &&
-         context_->features->Has(kv::Feature::kPlacement);
+         context_->router->ranges().FindServedApart(context_->node, key).has_value();
 }
 
 Task<kv::KvResult<std::optional<std::string>>> Committer::ForwardUpdate(kv::Key key,

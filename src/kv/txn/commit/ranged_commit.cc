@@ -5,7 +5,6 @@
 #include <utility>
 #include <variant>
 
-#include "kv/api/cluster_features.h"
 #include "kv/api/commit_order.h"
 #include "kv/api/keys.h"
 #include "kv/api/node_batch.h"
@@ -98,13 +97,9 @@ void RangedCommit::NoteQueued(const kv::Queued& queued) {
 }
 
 void RangedCommit::BeginStaging() {
-  if (context_->features->Has(kv::Feature::kPlacement)) {
-    batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
-  }
+  batch_.anchor = context_->router->ranges().AnchorAt(owner_.anchor);
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
-  if (context_->features->Has(kv::Feature::kFewerTrips)) {
-    batch_.companions = context_->router->ranges().RangesOf(commit.writes, kCompanionsMax);
-  }
+  batch_.companions = context_->router->ranges().RangesOf(commit.writes, kCompanionsMax);
   kv::StageRequest stage{.owner = owner_, .writes = std::move(commit.writes)};
   if (ChooseRoute(facts_) == CommitRoute::kStaged) stage.record = writes_;
   batch_.requests[0] = kv::Request(std::move(stage));
@@ -157,8 +152,7 @@ bool RangedCommit::ChecksWithWrites() const {
   if (stages()) return true;
   // An abortable commit looks for the record at its first key.
   const kv::Key& first = std::get<kv::CommitRequest>(batch_.requests[0]).writes[0].key;
-  return first == owner_.anchor && !facts_.mixes_factors &&
-         context_->features->Has(kv::Feature::kFewerTrips);
+  return first == owner_.anchor && !facts_.mixes_factors;
 }
 
 std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
@@ -176,12 +170,9 @@ std::vector<kv::BatchRequest> RangedCommit::ChecksFor(Timestamp to) {
     }
   }
   if (present_.empty() || present_at_ == to) return checks;
-  const kv::ColumnMask columns = context_->features->Has(kv::Feature::kColumnReads)
-                                     ? kv::kPresenceWithoutValue
-                                     : kv::kAllColumns;
   std::vector<kv::Request>& gets = checks.emplace_back(header).requests;
   for (const kv::Key& key : present_)
-    gets.emplace_back(kv::GetRequest{.key = key, .columns = columns});
+    gets.emplace_back(kv::GetRequest{.key = key, .columns = kv::kPresenceWithoutValue});
   return checks;
 }
 
@@ -357,8 +348,7 @@ void RangedCommit::SettleBehind(RecordAction action) {
     unsettled.news = std::make_unique<CommitNews::Item>(context_->commit_news, batch_.txn.id, ts_,
                                                         writes_.spans);
     // With mixed factors, a range that survives less could delay the intents of the others.
-    unsettled.may_wait = !facts_.mixes_factors && AreReadAsIntents(*context_, staged()) &&
-                         context_->features->Has(kv::Feature::kFewerTrips);
+    unsettled.may_wait = !facts_.mixes_factors && AreReadAsIntents(*context_, staged());
   }
   context_->settle_together->Add(std::move(unsettled));
 }

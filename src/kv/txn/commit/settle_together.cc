@@ -130,8 +130,7 @@ Task<void> SettleTogether::SettleWaiting() {
     RangeCache::SpansByRange spans;
     // HasCommitted counts one intent for each span.
     const bool lists_keys = std::ranges::all_of(commit.writes.spans, &kv::Span::point);
-    const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax && lists_keys &&
-                             features_->Has(kv::Feature::kSortedRows);
+    const bool has_company = commits.size() > 1 && commit.writes.keys <= kKeysMax && lists_keys;
     if (has_company) spans = router_->ranges().ByRange(commit.writes.spans);
     const auto anchored = std::ranges::find_if(spans, [&commit](const auto& range) {
       return std::ranges::count(range.second, commit.owner.anchor, &kv::Span::start) > 0;
@@ -207,7 +206,7 @@ Task<void> SettleTogether::Forget(std::vector<kv::Settlement> records) {
   std::vector<Part> parts;
   for (kv::Settlement& record : records) {
     auto& request = std::get<kv::RecordRequest>(record.request);
-    if (records.size() == 1 || !features_->Has(kv::Feature::kSortedRows)) {
+    if (records.size() == 1) {
       (void)co_await router_->Ask(record.txn, record.at, std::move(request));
     } else {
       const kv::RangeId range = router_->ranges().RangeOf(request.owner.anchor);

@@ -22,7 +22,6 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/messages.h"
 #include "kv/txn/commit/commit_news.h"
 #include "kv/txn/router.h"
@@ -60,12 +59,11 @@ class SettleTogether {
 
   // All pointers outlive the tasks in `scope`.
   SettleTogether(Router* router, const Clock* clock, Executor* executor, TaskScope* scope,
-                 const kv::ClusterFeatures* features, Limits limits)
+                 Limits limits)
       : router_(router),
         clock_(clock),
         executor_(executor),
         scope_(scope),
-        features_(features),
         limits_(std::move(limits)) {}
 
   // Brings its record to its end, and then its intents.
@@ -99,7 +97,6 @@ class SettleTogether {
   const Clock* const clock_;
   Executor* const executor_;
   TaskScope* const scope_;
-  const kv::ClusterFeatures* const features_;
   const Limits limits_;
   absl::Mutex mu_;
   std::vector<Unsettled> waiting_ ABSL_GUARDED_BY(mu_);

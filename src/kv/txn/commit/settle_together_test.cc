@@ -119,16 +119,12 @@ Task<void> ReadAfterWrite(StoreGateways* all, kv::LockStrength lock, int64_t* to
   co_await txn->Rollback();
 }
 
-TEST(Settling, DelaysAGetOnlyWithoutAnnouncements) {
+TEST(Settling, DelaysNoGet) {
   for (const auto lock : {kv::LockStrength::kNone, kv::LockStrength::kExclusive}) {
     int64_t took_ms = 0;
     StoreGateways all("m");
     all.Run(ReadAfterWrite(&all, lock, &took_ms));
     EXPECT_LE(took_ms, 15);
-    all.time().Run(1'000);
-    all.features.missing = {kv::Feature::kCommitNews};
-    all.Run(ReadAfterWrite(&all, lock, &took_ms));
-    EXPECT_GE(took_ms, 45);
   }
 }
 
@@ -174,11 +170,6 @@ TEST_F(SettlingUnderLoad, LimitsTheIntents) {
 
 TEST_F(SettlingUnderLoad, DoesNotPauseForTheCatalog) {
   EXPECT_GE(Batches(1'000'000, kv::Key(1, kv::keys::kCatalogPrefix)), 15);
-}
-
-TEST_F(SettlingUnderLoad, DoesNotPauseDuringAnUpgrade) {
-  all_.features.missing = {kv::Feature::kFewerTrips};
-  EXPECT_GE(Batches(1'000'000), 15);
 }
 
 TEST_F(SettlingUnderLoad, EndsItsPauseForABackup) {

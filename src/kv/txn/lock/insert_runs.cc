@@ -4,7 +4,6 @@
 #include <utility>
 #include <variant>
 
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/lock/gap_locks.h"
@@ -39,8 +38,7 @@ void InsertRuns::Prepare(kv::GetRequest* get) {
   // A chunk of its own could arrive inside the gap.
   if (key.size() > kGapKeyBytesMax || !key.starts_with(kv::keys::kTablePrefix) ||
       txn_.bulk().is_sending() || !context_->node.valid() ||
-      !context_->router->ranges().FindServedApart(context_->node, key).has_value() ||
-      !context_->features->Has(kv::Feature::kFewerTrips)) {
+      !context_->router->ranges().FindServedApart(context_->node, key).has_value()) {
     return;
   }
   const kv::KeyView index = kv::keys::IndexPrefixOf(key);

@@ -4,7 +4,6 @@
 #include <utility>
 #include <variant>
 
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/lock_modes.h"
 #include "kv/txn/errors.h"
@@ -118,11 +117,10 @@ kv::GetOptions TxnLocks::Limited(kv::GetOptions options, std::span<const Key> ke
     for (const Key& key : keys) relied_tables_.insert(kv::keys::TableIdOf(key));
   }
   if (options.lock == LockStrength::kNone) return options;
-  const auto has_key_modes = [this] { return context_->features->Has(kv::Feature::kPlacement); };
   if (options.lock == LockStrength::kKeyShare) {
     const bool has_room =
         present_.size() + keys.size() <= static_cast<size_t>(context_->thresholds.locks);
-    const bool locks = has_key_modes() && (!txn_.is_weak() || (has_room && !held_.full()));
+    const bool locks = !txn_.is_weak() || (has_room && !held_.full());
     if (options.only_presence && (!locks || !txn_.is_weak())) {
       options.lock = LockStrength::kNone;
       return options;
@@ -138,16 +136,10 @@ kv::GetOptions TxnLocks::Limited(kv::GetOptions options, std::span<const Key> ke
         return options;
       }
     }
-  } else if (options.lock == LockStrength::kKeyExclusive && !has_key_modes()) {
-    options.lock = LockStrength::kExclusive;
   }
   if (options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) return options;
   txn_.CountLocks(keys.size());
-  // Single locks cannot be released before that feature.
-  if (IsBeyondLimit(options) &&
-      !(IsForWriting(options.lock) && context_->features->Has(kv::Feature::kPlacement))) {
-    options.lock = LockStrength::kNone;
-  }
+  if (IsBeyondLimit(options) && !IsForWriting(options.lock)) options.lock = LockStrength::kNone;
   return options;
 }
 
@@ -192,9 +184,8 @@ void TxnLocks::LogLock(const kv::Key& key, const kv::GetOptions& options) {
 }
 
 bool TxnLocks::AssumeAbsent(const std::vector<kv::Key>& keys) {
-  const bool can = txn_.writes().empty() && txn_.locks_asked() == 0 &&
-                   held_.HasRoomFor(keys.size()) &&
-                   context_->features->Has(kv::Feature::kPlacement);
+  const bool can =
+      txn_.writes().empty() && txn_.locks_asked() == 0 && held_.HasRoomFor(keys.size());
   if (!can) return false;
   for (const kv::Key& key : keys) held_.Add(key, kv::kAssumedAbsent, LockStrength::kNone);
   return true;
@@ -203,8 +194,7 @@ bool TxnLocks::AssumeAbsent(const std::vector<kv::Key>& keys) {
 bool TxnLocks::MayLockAtOnce(const std::vector<kv::Key>& keys,
                              const kv::GetOptions& options) const {
   if (keys.size() < 2 || keys.size() > kLocksAtOnceMax || options.lock == LockStrength::kNone ||
-      options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock) ||
-      !context_->features->Has(kv::Feature::kPlacement)) {
+      options.wait != kv::WaitPolicy::kBlock || kv::IsOfTable(options.lock)) {
     return false;
   }
   RangeCache& ranges = context_->router->ranges();
@@ -229,8 +219,7 @@ LockStrength TxnLocks::LockWithScan(const std::vector<kv::Span>& spans,
   const bool helps =
       options.will_lock != LockStrength::kNone && spans.size() == 1 && !options.newest &&
       options.program == nullptr && !held_.full() &&
-      txn_.locks_asked() < context_->thresholds.locks &&
-      context_->features->Has(kv::Feature::kPlacement) && !txn_.writes().HasIn(spans[0]) &&
+      txn_.locks_asked() < context_->thresholds.locks && !txn_.writes().HasIn(spans[0]) &&
       context_->router->ranges().FindServedApart(context_->node, spans[0].start).has_value();
   return helps ? options.will_lock : LockStrength::kNone;
 }
@@ -294,7 +283,7 @@ kv::LockMarkPtr TxnLocks::MarkLocks() {
 }
 
 void TxnLocks::ReleaseLocksSince(const kv::LockMark& mark, const kv::TableModesInUse& tables) {
-  if (txn_.ended() || txn_.failed() || !context_->features->Has(kv::Feature::kPlacement)) return;
+  if (txn_.ended() || txn_.failed()) return;
   const auto& then = static_cast<const LocksAt&>(mark);
   views_.CutBackKept(then.kept);
   if (views_.checks() != nullptr && then.checks.has_value()) {
@@ -351,7 +340,6 @@ void TxnLocks::StartRelease(std::vector<kv::KeyModes> keys) {
 
 Task<void> TxnLocks::StopWaiting() {
   context_->reservers->Hurry(txn_.id());
-  if (!context_->features->Has(kv::Feature::kPlacement)) co_return;
   std::vector<kv::KeyModes> keys;
   for (kv::Key& key : context_->deadlocks->Wants(txn_.id())) keys.push_back({std::move(key), 0});
   co_await Unlock(std::move(keys));

@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "base/checksum.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/txn/read/local_read.h"
 

@@ -4,8 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "kv/api/cluster_features.h"
-
 namespace steno::txn {
 namespace {
 
@@ -16,8 +14,7 @@ constexpr size_t kDeferredRowsMax = 64;
 
 bool DeferredRefresh::MayDefer() const {
   // A rollback to a savepoint would release the locks.
-  return allowed_ && !txn_.is_weak() && !locks_.has_marks() &&
-         txn_.context()->features->Has(kv::Feature::kShortCommits);
+  return allowed_ && !txn_.is_weak() && !locks_.has_marks();
 }
 
 std::optional<std::vector<kv::Guard>> DeferredRefresh::Defer(kv::RefreshRequest* reads) const {

@@ -6,7 +6,6 @@
 #include <utility>
 #include <variant>
 
-#include "kv/api/cluster_features.h"
 #include "kv/api/limits.h"
 #include "kv/api/request_info.h"
 #include "kv/txn/lock/txn_reservations.h"
@@ -85,9 +84,7 @@ Task<RoutedResponse> AwaitPrefetch(Future<RoutedResponse> prefetched, Router* ro
 kv::BatchRequest BatchOfGets(const TxnContext& context, std::vector<kv::Key> keys,
                              kv::ColumnMask columns, int64_t bytes_max) {
   kv::BatchRequest batch;
-  if (keys.size() > 1 && context.features->Has(kv::Feature::kShortCommits)) {
-    batch.value_bytes_max = std::min(bytes_max, kScanPageBytes);
-  }
+  if (keys.size() > 1) batch.value_bytes_max = std::min(bytes_max, kScanPageBytes);
   keys.resize(std::min(keys.size(), context.thresholds.batch_keys));
   for (kv::Key& key : keys) {
     batch.requests.emplace_back(kv::GetRequest{.key = std::move(key), .columns = columns});

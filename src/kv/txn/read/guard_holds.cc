@@ -34,8 +34,7 @@ Task<void> AskThenTell(Task<void> ask, Promise<bool> done) {
 
 int64_t GuardHolds::MeasureDistanceUs() {
   int64_t distance_us = options_.farthest_us();
-  if (distance_us <= kNearUs || !options_.features->Has(kv::Feature::kPlacementGoals) ||
-      router_->ranges().has_one()) {
+  if (distance_us <= kNearUs || router_->ranges().has_one()) {
     distance_us = 0;
   } else if (const kv::NodeId node = router_->ranges().Find(router_->ranges().first()).leaseholder;
              node.valid()) {

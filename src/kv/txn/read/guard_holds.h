@@ -35,7 +35,6 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/container/flat_hash_map.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/cluster_features.h"
 #include "kv/hlc/hybrid_clock.h"
 #include "kv/txn/router.h"
 #include "kv/txn/thresholds.h"
@@ -85,7 +84,6 @@ class GuardHolds {
  public:
   // See GatewayOptions.
   struct Options {
-    const kv::ClusterFeatures* features = nullptr;
     Thresholds thresholds;
     std::function<int64_t()> farthest_us;
     std::function<int64_t(kv::NodeId)> round_trip_to_us;
@@ -102,7 +100,6 @@ class GuardHolds {
   // Moves those that hold for whoever begins to read at `read_ts` from `guards` to `known`.
   void Take(kv::Timestamp read_ts, std::vector<kv::Guard>* guards, KnownGuards* known);
 
-  // Always false before Feature::kPlacementGoals.
   bool IsFar() { return MeasureDistanceUs() > 0; }
   // Returns the replies to gets without locks at `read_ts`, if all of them are known.
   std::optional<std::vector<kv::Reply>> Answer(const std::vector<kv::Request>& gets,

@@ -483,13 +483,5 @@ TEST_F(DistantHolds, DoNotHideAKeyFromAReaderOfBeforeItsDeletion) {
   EXPECT_EQ(ReadIn(old.get(), Schema()), "a");
 }
 
-TEST_F(DistantHolds, WaitForTheClusterFormat) {
-  all_.features.missing = {kv::Feature::kPlacementGoals};
-  EXPECT_EQ(Read(kv::keys::InitialSettings()), "absent");
-  Wait(1'000);
-  EXPECT_EQ(Read(kv::keys::InitialSettings()), "absent");
-  EXPECT_TRUE(asked_.empty());
-}
-
 }  // namespace
 }  // namespace steno::txn

@@ -5,7 +5,6 @@
 #include <variant>
 
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/txn/errors.h"
 #include "kv/txn/read/local_read.h"
 #include "kv/txn/read/scan_requests.h"
@@ -41,7 +40,7 @@ HistoricalTxn::HistoricalTxn(const TxnContext* context, kv::TxnId id, kv::TxnOpt
             .read_ts = options.as_of,
             .uncertainty_limit = kv::kHistorical,
             .label = std::move(options.label),
-            .background = options.low_priority && context->features->Has(kv::Feature::kPlacement)} {
+            .background = options.low_priority} {
   context_->open_reads->BeginAt(meta_.read_ts, &pins_, &pin_);
 }
 
@@ -137,8 +136,7 @@ Task<kv::KvResult<std::vector<kv::GetResult>>> HistoricalTxn::MultiGet(std::vect
                                                                        kv::GetOptions options) {
   if (options.lock != kv::LockStrength::kNone) co_return RefuseWrite();
   std::vector<kv::GetResult> results;
-  const bool is_limited = options.bytes_max > 0 && keys.size() > 1 &&
-                          context_->features->Has(kv::Feature::kShortCommits);
+  const bool is_limited = options.bytes_max > 0 && keys.size() > 1;
   int64_t bytes_left = options.bytes_max;
   while (results.size() < keys.size() && (!is_limited || bytes_left > 0)) {
     const size_t end = std::min(results.size() + context_->thresholds.batch_keys, keys.size());
@@ -179,8 +177,7 @@ Task<kv::KvResult<std::vector<kv::ScanPage>>> HistoricalTxn::MultiScan(std::vect
   for (kv::Reply& reply : replies) {
     auto* rows = std::get_if<kv::ScanReply>(&reply);
     if (rows == nullptr) co_return ReplyOfWrongKind();
-    if (options.max_rows == 0 && IsLongPage(*rows))
-      meta_.background = context_->features->Has(kv::Feature::kPlacement);
+    if (options.max_rows == 0 && IsLongPage(*rows)) meta_.background = true;
     std::optional<kv::Key> resume = rows->resume;
     pages.push_back({std::move(*rows), std::move(resume)});
   }

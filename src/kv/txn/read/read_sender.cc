@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/api/lock_modes.h"
 #include "kv/api/request_info.h"
@@ -41,19 +40,17 @@ std::vector<Key> LockedKeys(const std::vector<kv::Request>& requests) {
   return keys;
 }
 
-bool MayPassNewer(const kv::BatchRequest& batch, const kv::ClusterFeatures& features) {
+bool MayPassNewer(const kv::BatchRequest& batch) {
   // SKIP LOCKED leaves out a newer row instead of moving to it.
   const auto skips = [](const kv::Request& request) {
     const auto* get = std::get_if<kv::GetRequest>(&request);
     return get != nullptr && get->wait == kv::WaitPolicy::kSkip;
   };
-  return !batch.txn.can_forward_read_ts && std::ranges::none_of(batch.requests, skips) &&
-         features.Has(kv::Feature::kPlacement);
+  return !batch.txn.can_forward_read_ts && std::ranges::none_of(batch.requests, skips);
 }
 
-void AddExtras(const ReadExtras& extras, bool locks, const kv::ClusterFeatures& features,
-               kv::BatchRequest* batch) {
-  batch->txn.can_pass_newer = locks && MayPassNewer(*batch, features);
+void AddExtras(const ReadExtras& extras, bool locks, kv::BatchRequest* batch) {
+  batch->txn.can_pass_newer = locks && MayPassNewer(*batch);
   batch->program = extras.program;
   batch->locks_rows = extras.locks_rows;
   batch->value_bytes_max = extras.value_bytes_max;
@@ -336,7 +333,7 @@ Task<KvResult<std::vector<Reply>>> ReadSender::SendReads(ReadViewPtr view,
   for (int moves = 0; moves <= attempts_max; ++moves) {
     if (locks_.GivenUp(locks)) co_return AlreadyEnded();
     kv::BatchRequest batch{{}, views_.Meta(*view), guards, requests};
-    AddExtras(extras, !locks.empty(), *context_->features, &batch);
+    AddExtras(extras, !locks.empty(), &batch);
     with_lock_.AddTo(&batch, *view);
     if (!locks.empty()) locks_.BeginWait(locks);
     txn_.reservations().BeginRequest(batch.queueing);

@@ -109,7 +109,7 @@ class ReadSender {
   kv::Error FailRead(const kv::Refusal& refusal, const std::vector<kv::Guard>& relied);
   // Whether the refused request may be answered by "skipped": it asks to skip what others hold, and
   // the key was written after this transaction had read at the range. The leaseholder skips most
-  // such keys itself, but not in release 0.3, and not just after its lease has begun.
+  // such keys itself, but not just after its lease has begun.
   static bool MaySkip(const ReadView& view, const RoutedResponse& routed,
                       const std::vector<kv::Request>& requests);
   Task<kv::KvResult<bool>> CheckKnownGuards();

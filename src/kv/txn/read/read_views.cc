@@ -6,7 +6,6 @@
 #include <variant>
 
 #include "base/status_macros.h"
-#include "kv/api/cluster_features.h"
 #include "kv/api/keys.h"
 #include "kv/txn/commit/clock_exchange.h"
 #include "kv/txn/errors.h"
@@ -44,7 +43,7 @@ kv::TxnMeta ReadViews::Meta(const ReadView& view) const {
           .uncertainty_limit = view.time.read_ts(),  // the router knows that of each range
           .can_forward_read_ts = !view.has_reads(),
           .label = txn_.options().label,
-          .background = yields && context_->features->Has(kv::Feature::kPlacement)};
+          .background = yields};
 }
 
 void ReadViews::BeginTime(ReadView* view) {

@@ -6,8 +6,6 @@
 #include <variant>
 #include <vector>
 
-#include "kv/api/cluster_features.h"
-
 namespace steno::txn {
 namespace {
 
@@ -21,7 +19,7 @@ constexpr size_t kReadsWithLockMax = 128;
 void RefreshWithLock::AddTo(kv::BatchRequest* batch, const ReadView& view) {
   if (!batch->txn.can_pass_newer || batch->txn.background || has_too_many_reads_) return;
   if (!has_passed_newer_ && locking_reads_ == kFirstLocksWithRefresh) return;
-  if (txn_.bulk().has_own() || !txn_.context()->features->Has(kv::Feature::kFewerTrips)) return;
+  if (txn_.bulk().has_own()) return;
   Router* const router = txn_.context()->router;
   const kv::NodeId node = router->NodeBatchTarget(batch);
   if (!node.valid()) return;

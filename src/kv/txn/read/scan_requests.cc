@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "kv/api/cluster_features.h"
 #include "kv/api/limits.h"
 #include "kv/api/local_reads.h"
 #include "kv/txn/txn_context.h"
@@ -31,7 +30,7 @@ std::vector<kv::Request> ScanRequests(std::vector<kv::Span>* spans, kv::ScanOpti
 
 std::string ProgramToSend(const TxnContext& context, const std::vector<kv::Span>& spans,
                           const kv::ScanOptions& options) {
-  if (options.program == nullptr || !context.features->Has(kv::Feature::kPlacement)) return {};
+  if (options.program == nullptr) return {};
   if (options.runs_program_locally || spans.size() != 1) return *options.program;
   RangeCache& ranges = context.router->ranges();
   const kv::Key& start = spans[0].start;

@@ -25,15 +25,14 @@ commit blind at=1 txn=W ts=2200 put=a=2
 next: done
 blind: committed @2200
 
-# While a node cannot read the trace that this leaves, he waits until it is settled.
-no-traces 1
+# So does a transaction that stages, and the resolution then finds nothing.
 told t3 at=1 txn=V ts=2200 k=b
 stage third at=1 txn=X ts=2300 put=b=3
 resolve r1 at=1 txn=V ts=2200 k=b commit
 ----
 t3: done
-r1: 0
 third: done
+r1: 0
 
 # What the engine had not got yet is applied again after a restart.
 restart 1

@@ -49,8 +49,7 @@ c3: refused: WrongRange()
 split s2 at=1 txn=s k=b right=8
 split s3 at=1 txn=s k=m right=8
 split s4 at=1 txn=s k=c right=7
-ranges splitting=old
-split s5 at=1 txn=s k=c right=8
+ranges
 ----
 s2: done
 s3: refused: WrongRange()
@@ -64,10 +63,9 @@ s4: refused: CannotSplit(range 7 exists already)
 3: r1 [b, m) n1:1 n2:2 n3:3 gen=1
 3: r7 [m, y) n1:1 n2:2 n3:3 gen=1
 3: r1 gave away r7, served up to 2500
-s5: refused: CannotSplit(a node runs an earlier release or is unreachable, and the upgrade is not finalized)
 
 # What has waited for the split, or for a lock on a key that it gave away, hears of it.
-ranges splitting=ok
+ranges
 get l1 at=1 txn=c k=k lock
 get l2 at=1 txn=d k=k lock
 hold 1

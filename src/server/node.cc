@@ -9,7 +9,6 @@
 #include "absl/strings/str_join.h"
 #include "base/log.h"
 #include "base/status_macros.h"
-#include "kv/api/cluster_formats.h"
 #include "kv/api/distance.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/id_counters.h"
@@ -36,11 +35,15 @@ namespace steno::server {
 
 namespace {
 
-Task<void> SplitAndTell(kv::Db* db, kv::Key key, bool records,
-                        absl::AnyInvocable<void(bool)> done) {
-  const auto split = co_await (records ? kv::SplitForNow(db, key) : db->SplitAt(key));
+Task<void> SplitAndTell(kv::Db* db, kv::Key key, absl::AnyInvocable<void(bool)> done) {
+  const auto split = co_await kv::SplitForNow(db, std::move(key));
   if (!split.has_value()) LOG_WARN("node: a range was not split reason={}", split.error().message);
   done(split.has_value());
+}
+
+// Returns 0, so that nothing splits, while the default may stand for a larger size.
+int64_t RangeMaxBytes(const kv::ClusterSettings& settings) {
+  return settings.known() ? settings.Get(kv::kRangeMaxSize) << 10 : 0;
 }
 
 Task<void> RefreshRange(kv::Db* db, txn::RangeCache* cache, kv::Key key) {
@@ -154,8 +157,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));
   });
-  registry_ = std::make_unique<NodeRegistry>(db_.get(), &cluster_settings_,
-                                             [this](kv::NodeId node) { OnRemoved(node); });
+  registry_ =
+      std::make_unique<NodeRegistry>(db_.get(), [this](kv::NodeId node) { OnRemoved(node); });
   placement_ = std::make_unique<PlacementDriver>(
       PlacementDriver::Context{.self = options_.id,
                                .db = db_.get(),
@@ -194,7 +197,6 @@ std::unique_ptr<Relay> Node::MakeRelay() {
       .executor = seams_.store_executor,
       .clock = seams_.clock,
       .peers = [this] { return PeerIds(); },
-      .is_allowed = [this] { return kv::HasFormat(cluster_settings_, kv::ClusterFormat::kEighth); },
       .region_of = [this](kv::NodeId node) { return messenger_->RegionOf(node); },
       .on_detour = [this](kv::NodeId peer, kv::NodeId via) { messenger_->SetDetour(peer, via); }});
 }
@@ -220,11 +222,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
       .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
       .retention_horizon = std::bind_front(&Retention::Horizon, retention_.get()),
       .closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; },
-      .loads = {.range_max_bytes =
-                    [this] {
-                      return registry_->enabled() ? cluster_settings_.Get(kv::kRangeMaxSize) << 10
-                                                  : 0;
-                    },
+      .loads = {.range_max_bytes = [this] { return RangeMaxBytes(cluster_settings_); },
                 .place =
                     [this](kv::Key start, int64_t bytes) {
                       return placement_->PlaceForLoad(std::move(start), bytes);
@@ -295,16 +293,9 @@ store::StoreOptions Node::MakeStoreOptions() {
     return kv::AtDistance(cluster_settings_.Get(kv::kClosedTimestampLag) * 1000,
                           clock_monitor_.FarthestRoundTripUs());
   };
-  store.range_max_bytes = [this]() -> int64_t {
-    if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return 0;
-    return cluster_settings_.Get(kv::kRangeMaxSize) << 10;
-  };
+  store.range_max_bytes = [this] { return RangeMaxBytes(cluster_settings_); };
   store.split = [this](kv::Key key, absl::AnyInvocable<void(bool)> done) {
-    // By load, too: until the update is finalized there is a way back.
-    if (!kv::HasFormat(cluster_settings_, kv::ClusterFormat::kSeveralRanges)) return done(false);
-    const bool records = registry_->enabled();
-    range_map_.Spawn(seams_.executor,
-                     SplitAndTell(db_.get(), std::move(key), records, std::move(done)));
+    range_map_.Spawn(seams_.executor, SplitAndTell(db_.get(), std::move(key), std::move(done)));
   };
   store.on_left_behind = [this](std::vector<kv::IntentInWay> intents) {
     db_->SettleLeftBehind(std::move(intents));

@@ -145,9 +145,9 @@ TEST(Codec, HeldKeysRoundTrip) {
   EXPECT_EQ(std::get<RefreshRequest>(decoded.requests[0]).held.keys[0].version, Timestamp(5));
 }
 
-TEST(Codec, FieldsOfFormat6RoundTrip) {
+TEST(Codec, FieldsOfVersion2RoundTrip) {
   BatchRequest request = SampleRequest();
-  EXPECT_EQ(EncodeRequest(request)[0], 1) << "nodes of release 0.2 read no other version";
+  EXPECT_EQ(EncodeRequest(request)[0], 1);
   request.txn.can_pass_newer = true;
   request.locks_rows = LockStrength::kKeyExclusive;
   request.anchor = {RangeId(7), NodeId(3)};

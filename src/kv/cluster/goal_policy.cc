@@ -63,7 +63,7 @@ std::vector<kv::Key> GoalPolicy::Boundaries() const {
 
 void GoalPolicy::Assign(RangeFacts* range) const {
   const range::RangeDescriptor& descriptor = range->descriptor();
-  // A cluster that has never had a tablespace keeps descriptors that release 0.4 can read.
+  // A cluster that has never had a tablespace needs no orders that set goals.
   const bool uses_goals = !records.empty() || !descriptor.goal_as_of.empty() || descriptor.unplaced;
   std::optional<kv::PlacementGoal> goal;
   if (uses_goals && !read_at.empty() && read_at >= descriptor.goal_as_of) {

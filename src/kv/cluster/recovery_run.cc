@@ -157,18 +157,13 @@ class RecoveryRun {
     return absl::OkStatus();
   }
 
-  absl::Status Adopt(const Pieces& pieces) {
-    absl::Status status = RetryWhileUnavailable(host_, [&] { return host_->Adopt(pieces); });
-    if (!absl::IsInvalidArgument(status) || pieces.size() == 1) return status;
-    for (const range::RangeDescriptor& piece : pieces) RETURN_IF_ERROR(Adopt({piece}));
-    return absl::OkStatus();
-  }
-
   absl::Status AdoptPlan() {
     if (std::exchange(shown_, {}) != SummaryOf(survivors_)) host_->ShowChangedPlan(survivors_);
     RETURN_IF_ERROR(CheckRecoverable(survivors_));
     has_adopted_ = true;
-    for (const Pieces& pieces : GroupBySource(survivors_.Plan())) RETURN_IF_ERROR(Adopt(pieces));
+    for (const Pieces& pieces : GroupBySource(survivors_.Plan())) {
+      RETURN_IF_ERROR(RetryWhileUnavailable(host_, [&] { return host_->Adopt(pieces); }));
+    }
     // At once, before a lost node can return. It is unavailable if more ranges are lost.
     const absl::Status removed = host_->RemoveNodes(lost_);
     is_finished_ = removed.ok();

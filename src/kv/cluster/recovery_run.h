@@ -53,8 +53,7 @@ class RecoveryHost {
   virtual absl::StatusOr<Survivors> AskSurvivors() = 0;
   // Makes the replica apply its whole log.
   virtual absl::Status CommitLog(kv::NodeId node, kv::RangeId range) = 0;
-  // Adopts all of `pieces` or none, at the node of their only replica. A node of release 0.4
-  // returns InvalidArgument for more than one.
+  // Adopts all of `pieces` or none, at the node of their only replica.
   virtual absl::Status Adopt(const std::vector<range::RangeDescriptor>& pieces) = 0;
   virtual absl::Status RemoveNodes(const std::set<kv::NodeId>& lost) = 0;
   // Shows the operator a plan that is about to be applied, if it is not the first one.

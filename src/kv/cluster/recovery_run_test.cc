@@ -27,7 +27,6 @@ class ScriptedHost final : public RecoveryHost {
   bool has_leaders = true;
   // Until the first adoption, there is also a replica of [a, e) without a quorum.
   bool has_stale_replica = false;
-  bool is_old = false;  // of release 0.4
   std::vector<std::string> steps;
 
   absl::Status Run() { return RunRecovery(this, *AskSurvivors()); }
@@ -62,7 +61,6 @@ class ScriptedHost final : public RecoveryHost {
   }
   absl::Status CommitLog(kv::NodeId, kv::RangeId) override { return Record("commit"); }
   absl::Status Adopt(const std::vector<range::RangeDescriptor>& pieces) override {
-    if (is_old && pieces.size() > 1) return absl::InvalidArgumentError("cannot be decoded");
     std::string step = "adopt";
     for (const range::RangeDescriptor& piece : pieces) {
       adopted_.insert(piece.span.start);
@@ -135,18 +133,11 @@ TEST(RecoveryRun, RepeatsTheRemovalUnlessTheNodeHasReturned) {
 }
 
 TEST(RecoveryRun, AdoptsThePiecesOfOneReplicaTogether) {
-  for (const bool is_old : {false, true}) {
-    ScriptedHost host;
-    host.has_stale_replica = true;
-    host.is_old = is_old;
-    host.is_missing = [](char start, int) { return start == 'a' || start == 'c' || start == 'e'; };
-    EXPECT_EQ(host.Run(), absl::OkStatus());
-    if (is_old) {
-      EXPECT_THAT(host.steps, ElementsAre("adopt a", "adopt c", "adopt e", "remove"));
-    } else {
-      EXPECT_THAT(host.steps, ElementsAre("adopt a c", "adopt e", "remove"));
-    }
-  }
+  ScriptedHost host;
+  host.has_stale_replica = true;
+  host.is_missing = [](char start, int) { return start == 'a' || start == 'c' || start == 'e'; };
+  EXPECT_EQ(host.Run(), absl::OkStatus());
+  EXPECT_THAT(host.steps, ElementsAre("adopt a c", "adopt e", "remove"));
 }
 
 TEST(RecoveryRun, FailsIfARangeGetsNoLeader) {

@@ -40,7 +40,7 @@ struct Order {
 
   bool adds_replica() const { return kind == Kind::kAdd || kind == Kind::kAddNonVoter; }
   // With kAdd and kRemove: a second node whose replica joins or leaves in the same change. It
-  // travels in `other`, where earlier releases ignore it.
+  // travels in `other`.
   kv::NodeId partner() const {
     return other.replicas.empty() ? kv::NodeId() : other.replicas[0].node;
   }

@@ -102,7 +102,6 @@ void ClockBound::Write(LogPipeline* pipeline) {
   NoteReached(std::max(written_, hlc::Timestamp(written_lease_)));
   ByteWriter w;
   w.U64(written_.raw());
-  // Releases before cluster format 6 expect no lease, and those up to 0.4 no lead.
   const bool leads = clock_->clock().LeadUs() > 0;
   if (written_lease_ != 0 || leads) w.U64(written_lease_);
   if (leads) w.U64(static_cast<uint64_t>(clock_->clock().end_us()));

@@ -150,8 +150,7 @@ void ReadLeaseBroker::Send(kv::NodeId to, const range::ReadLeaseMessage& message
 }
 
 void ReadLeaseBroker::OnMessage(kv::NodeId from, std::string_view bytes) {
-  // Release 0.3 sends no list of indexes. The byte reads as an empty one, or else is ignored.
-  const auto message = cluster::DecodeFields<range::ReadLeaseMessage>(std::string(bytes) + '\0');
+  const auto message = cluster::DecodeFields<range::ReadLeaseMessage>(bytes);
   if (!message.has_value()) return;  // as if it were lost
   parts_.strand.Dispatch(parts_.replicas.ShardOf(message->range),
                          [this, from, decoded = *message] { Deliver(from, decoded); });

@@ -36,7 +36,6 @@ class SnapshotSenders {
   // A chunk that is larger than usual, because of one large row, gets more time.
   static constexpr int64_t kTimeoutNsPerByte = 2'000;
   // The sequence of an ack which says only that the receiver is delaying the stream's chunks.
-  // Release 0.4 takes it for a repetition.
   static constexpr uint64_t kDelayed = UINT64_MAX;
 
   SnapshotSenders(storage::Engine* engine, Messenger* messenger, Rng rng)

@@ -103,11 +103,6 @@ absl::StatusOr<int64_t> StoreHealth::ResumeTime() {
         "this node has stored no time that is far ahead of its clock. If it waits for its clock "
         "all the same, restart it");
   }
-  for (const auto& [node, peer] : options_.messenger->Peers()) {
-    if (!peer.alive || peer.reads_newest_format) continue;
-    return absl::FailedPreconditionError(
-        absl::StrCat("node ", node.value(), " runs an earlier release: upgrade it first"));
-  }
   options_.clock->ExtendLead(hlc::LeadingClock::EndOfLead(machine_us, reached_us));
   LOG_WARN("store: timestamps now lead the clock lead_s={}", clock.LeadUs() / 1'000'000);
   return clock.LeadUs();

@@ -17,7 +17,7 @@
 namespace steno::server {
 namespace {
 
-constexpr int64_t kRecoveryPollNs = 100'000'000;
+constexpr int64_t kSkipPauseNs = 1'000'000'000;
 constexpr char kAdoptionFilePrefix[] = "ADOPTED-";
 
 Task<void> SkipUntilDone(kv::Db* db, Task<kv::KvResult<bool>> (*skip)(kv::Db*)) {
@@ -25,7 +25,7 @@ Task<void> SkipUntilDone(kv::Db* db, Task<kv::KvResult<bool>> (*skip)(kv::Db*)) 
     const kv::KvResult<bool> skipped = co_await skip(db);
     if (skipped.has_value()) co_return;
     LOG_WARN("recovery: cannot advance the counters yet error={}", skipped.error().message);
-    co_await Sleep(10 * kRecoveryPollNs);
+    co_await Sleep(kSkipPauseNs);
   }
 }
 
@@ -101,12 +101,8 @@ std::optional<std::vector<range::RangeDescriptor>> DecodePieces(
 Task<kv::KvResult<bool>> RemoveLostNodes(Node* node, std::vector<kv::NodeId> lost,
                                          std::function<void(kv::NodeId)> forget) {
   CO_RETURN_IF_ERROR(co_await FinishRecovery(node->db(), &node->coordination()));
-  // A node that was restarted without a quorum learns the cluster's format only now.
-  while (!node->registry().knows_format()) co_await Sleep(kRecoveryPollNs);
   for (const kv::NodeId id : lost) {
-    if (node->registry().enabled()) {
-      CO_RETURN_IF_ERROR(co_await node->registry().ForceRemoved(id));
-    }
+    CO_RETURN_IF_ERROR(co_await node->registry().ForceRemoved(id));
     forget(id);
   }
   co_return true;

@@ -12,7 +12,7 @@
 
 namespace steno::server {
 
-// Starts or cancels the decommissioning of `target`. REQUIRES: the node's registry is enabled.
+// Starts or cancels the decommissioning of `target`.
 Task<void> SetDecommissioning(Node* node, kv::NodeId target, bool cancel,
                               std::function<void(absl::Status)> done);
 
@@ -21,7 +21,7 @@ struct StoreDirectory {
   storage::FileSystem* files = storage::PosixFileSystem();
 };
 
-// `forget` takes a node out of the gossip, which is all there is before cluster format 6.
+// `forget` takes a node out of the gossip.
 Task<void> RunRecoverStep(Node* node, StoreDirectory directory, rpc::RecoverStep step,
                           std::function<void(kv::NodeId)> forget,
                           std::function<void(absl::Status)> done);

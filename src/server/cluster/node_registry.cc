@@ -2,14 +2,9 @@
 
 #include <utility>
 
-#include "kv/api/cluster_formats.h"
 #include "kv/txn/settings_watch.h"
 
 namespace steno::server {
-
-bool NodeRegistry::enabled() const {
-  return kv::HasFormat(*settings_, kv::ClusterFormat::kPlacement);
-}
 
 std::optional<kv::NodeRecords> NodeRegistry::records() const {
   absl::MutexLock lock(&mu_);
@@ -20,8 +15,8 @@ Task<void> NodeRegistry::Watch() {
   // The planner of a new cluster waits for the first read.
   constexpr int64_t kStartingNs = 50'000'000;
   for (;;) {
-    if (enabled()) co_await Refresh();
-    co_await Sleep(settings_->known() ? txn::kSettingsWatchNs : kStartingNs);
+    co_await Refresh();
+    co_await Sleep(records().has_value() ? txn::kSettingsWatchNs : kStartingNs);
   }
 }
 

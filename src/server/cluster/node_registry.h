@@ -6,24 +6,19 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
-#include "kv/api/cluster_settings.h"
 #include "kv/api/placement_records.h"
 
 namespace steno::server {
 
 class NodeRegistry {
  public:
-  // The pointers outlive it. `on_removed` is called after every read for each removed node, which
+  // `db` outlives it. `on_removed` is called after every read for each removed node, which
   // may be this one.
-  NodeRegistry(kv::Db* db, const kv::ClusterSettings* settings,
-               std::function<void(kv::NodeId)> on_removed)
-      : db_(db), settings_(settings), on_removed_(std::move(on_removed)) {}
+  NodeRegistry(kv::Db* db, std::function<void(kv::NodeId)> on_removed)
+      : db_(db), on_removed_(std::move(on_removed)) {}
 
   // Never ends.
   Task<void> Watch();
-  bool knows_format() const { return settings_->known(); }
-  // Whether the cluster's format has node records.
-  bool enabled() const;
   // As of the last read; nothing before the first.
   std::optional<kv::NodeRecords> records() const;
 
@@ -41,7 +36,6 @@ class NodeRegistry {
                                             std::function<void(kv::NodeRecord*)> update);
 
   kv::Db* const db_;
-  const kv::ClusterSettings* const settings_;
   const std::function<void(kv::NodeId)> on_removed_;
   mutable absl::Mutex mu_;
   std::optional<kv::NodeRecords> records_ ABSL_GUARDED_BY(mu_);

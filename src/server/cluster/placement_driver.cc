@@ -7,7 +7,6 @@
 
 #include "base/bytes.h"
 #include "base/log.h"
-#include "kv/api/cluster_formats.h"
 #include "kv/cluster/auditor.h"
 #include "kv/txn/bulk/load_splitter.h"
 #include "server/cluster/placement_policy.h"
@@ -29,8 +28,8 @@ constexpr int64_t kPolicyPeriodPerRecordNs = 2'000'000;
 constexpr int64_t kTablespacesPeriodNsMin = 200'000'000;
 constexpr int64_t kTablespacesPeriodPerRecordNs = 200'000;
 // A frozen range can hold the record of a commit that the reads of the settings or the policy wait
-// for. So merges are ended without them: once the format has been unknown for this long, and for at
-// most this long after a failed read of the policy.
+// for. So merges are ended without them: once the settings have been unknown for this long, and for
+// at most this long after a failed read of the policy.
 constexpr int64_t kEndMergesNs = 5'000'000'000;
 constexpr int64_t kRoundPerRangeNs = 20'000;
 
@@ -128,10 +127,9 @@ Task<void> PlacementDriver::Run() {
   std::unique_ptr<Term> term;
   for (;;) {
     int64_t pause_ns = kCalmRoundNs / 2;
-    const bool awaits_format = !context_.registry->knows_format() &&
-                               context_.clock->MonotonicNs() - started_ns_ > kEndMergesNs;
-    if ((context_.registry->enabled() || awaits_format) &&
-        context_.store->range_counts().leads_first) {
+    const bool may_run =
+        context_.settings->known() || context_.clock->MonotonicNs() - started_ns_ > kEndMergesNs;
+    if (may_run && context_.store->range_counts().leads_first) {
       if (term == nullptr)
         term = std::make_unique<Term>(rng_.Next() >> 1, context_.clock->MonotonicNs());
       pause_ns = co_await Round(term.get());
@@ -148,7 +146,7 @@ Task<void> PlacementDriver::Run() {
 
 Task<int64_t> PlacementDriver::Round(Term* term) {
   co_await Exchange(term);
-  if (!context_.registry->enabled()) {
+  if (!context_.settings->known()) {
     EndMerges(term);
     co_return kBusyRoundNs;
   }
@@ -240,10 +238,6 @@ Task<bool> PlacementDriver::RefreshPolicy(Term* term) {
 Task<bool> PlacementDriver::RefreshTablespaces(Term* term) {
   const int64_t now_ns = context_.clock->MonotonicNs();
   TablespacePolicy& known = term->tablespaces;
-  if (!kv::HasFormat(*context_.settings, kv::ClusterFormat::kEighth)) {
-    known.read_ns = now_ns;  // there are none
-    co_return true;
-  }
   const int64_t period_ns = std::max(
       kTablespacesPeriodNsMin, std::ssize(known.goals.records) * kTablespacesPeriodPerRecordNs);
   if (!known.goals.read_at.empty() && now_ns - known.read_ns < period_ns) co_return true;

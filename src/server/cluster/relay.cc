@@ -110,7 +110,6 @@ bool Relay::Take(kv::NodeId from, std::string_view frame) {
 
 void Relay::Tick() {
   context_.executor->PostAfter(kLinkReportIntervalNs, [this] { Tick(); });
-  if (!has_report_ && !context_.is_allowed()) return;
   const std::vector<kv::NodeId> peers = context_.peers();
   const std::string report = Report(peers);
   Reroute();
@@ -145,7 +144,6 @@ bool Relay::OnReport(kv::NodeId from, std::string_view body) {
     hears_self = hears_self || node == context_.self;
     if (both_ways != 0) reaches.insert(node);
   }
-  has_report_ = true;
   {
     const int64_t now_ns = context_.clock->MonotonicNs();
     absl::MutexLock lock(&mu_);

@@ -8,7 +8,6 @@
 // a peer that is merely farther away. A frame takes one detour at most, within the regions of its
 // two ends if it can.
 //
-// Nodes of release 0.4 know none of these frames, so they are sent only from cluster format 8 on.
 // Thread-safe.
 #pragma once
 
@@ -44,8 +43,6 @@ class Relay final : public kv::Transport {
     Executor* executor = nullptr;
     const Clock* clock = nullptr;
     std::function<std::vector<kv::NodeId>()> peers;
-    // Whether this node knows that all nodes understand the relay's frames.
-    std::function<bool()> is_allowed;
     // These two must not call the relay. `via` is invalid when the detour ends.
     std::function<std::string(kv::NodeId node)> region_of;
     std::function<void(kv::NodeId peer, kv::NodeId via)> on_detour;
@@ -90,8 +87,6 @@ class Relay final : public kv::Transport {
   const Context context_;
   Handler handler_;
   LostHandler lost_handler_;
-  // A peer's report proves the format to a node that cannot reach the leaseholder to read it.
-  std::atomic<bool> has_report_ = false;
   std::atomic<size_t> detours_ = 0;  // saves each frame the lock
   mutable absl::Mutex mu_;
   std::map<kv::NodeId, Link> links_ ABSL_GUARDED_BY(mu_);

@@ -1,5 +1,5 @@
 // AdminCommand: the log entries that the planner causes, other than membership changes. Each is
-// applied alone. Nodes write them from cluster format 6 on.
+// applied alone.
 //
 // A merge (docs/adr/0012-placement.md) takes two of them:
 //

@@ -13,7 +13,7 @@ constexpr int64_t kShedWindowsMax = 16;
 }  // namespace
 
 bool IsUnstrained(const PeerStatus& peer) {
-  return peer.alive && peer.reads_newest_format && !peer.strained && !peer.declines_leases;
+  return peer.alive && !peer.strained && !peer.declines_leases;
 }
 
 int Impairment::SixteenthsOf(uint64_t history) const {

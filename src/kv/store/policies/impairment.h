@@ -14,7 +14,7 @@
 
 namespace steno::store {
 
-// Whether the peer is known to have no symptom. Earlier releases do not report theirs.
+// Whether the peer is known to have no symptom.
 bool IsUnstrained(const PeerStatus& peer);
 
 class Impairment {

@@ -176,9 +176,8 @@ kv::NodeId LoadBalancer::PreferredNodeOf(kv::RangeId range) const {
 }
 
 bool LoadBalancer::HasOtherLeaders() const {
-  return std::ranges::any_of(parts_.options.messenger->Peers(), [](const auto& peer) {
-    return WantsLeases(peer.second) && peer.second.has_several_ranges;
-  });
+  return std::ranges::any_of(parts_.options.messenger->Peers(),
+                             [](const auto& peer) { return WantsLeases(peer.second); });
 }
 
 std::optional<cluster::Gateway> LoadBalancer::GatewayOf(kv::RangeId range) const {

@@ -345,7 +345,7 @@ range::Replica* ReplicaLifecycle::OnHigherId(range::Replica* replica,
   const kv::RangeId range = replica->range();
   if (!IsFromLeader(message)) return nullptr;
   const range::ReplicaDescriptor* const self = replica->descriptor().FindNode(parts_.options.node);
-  // Release 0.2 let a new replica continue with the state and the log of the old one.
+  // In an old store, a new replica may continue with the state and the log of the previous one.
   const bool continues = self != nullptr && self->id == message.to;
   if (parts_.health.damage_watch().damaged() || (replica->initialized() && !continues)) {
     Retire(replica, message.to);

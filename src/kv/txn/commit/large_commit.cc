@@ -194,7 +194,7 @@ Task<RangedCommit::Outcome> RangedCommit::RunLarge(const Overflow* writes,
     if (const KvResult<bool> done = co_await last_step(); !done.has_value()) error = done.error();
   }
   if (error.has_value()) co_return co_await GiveUp(*std::move(error));
-  co_return co_await StageRecordLast({});
+  co_return co_await StageRecordLast();
 }
 
 }  // namespace steno::txn

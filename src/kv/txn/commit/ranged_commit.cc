@@ -248,16 +248,12 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryStaged(
   if (!routed.ok() || ChooseRoute(facts_) == CommitRoute::kStaged) {
     co_return co_await OnRecordStaged(std::move(routed));
   }
-  // Repeating this write changes nothing, but makes a leaseholder of release 0.3 latch the record.
-  const std::vector<kv::Write>& writes = std::get<kv::StageRequest>(batch_.requests[0]).writes;
-  std::vector<kv::Write> anchor_write(1,
-                                      *std::ranges::find(writes, owner_.anchor, &kv::Write::key));
-  co_return co_await StageRecordLast(std::move(anchor_write));
+  co_return co_await StageRecordLast();
 }
 
 // REQUIRES: all intents stand at `ts_`. Only the abort of the record can remove one.
-Task<RangedCommit::Outcome> RangedCommit::StageRecordLast(std::vector<kv::Write> anchor_write) {
-  kv::StageRequest stage{.owner = owner_, .writes = std::move(anchor_write), .record = writes_};
+Task<RangedCommit::Outcome> RangedCommit::StageRecordLast() {
+  kv::StageRequest stage{.owner = owner_, .writes = {}, .record = writes_};
   if (facts_.mixes_factors) stage.record->keys = 1;
   kv::BatchRequest batch;
   batch.txn = batch_.txn;

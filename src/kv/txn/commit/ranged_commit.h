@@ -57,7 +57,7 @@
 namespace steno::txn {
 
 // Whether a staged record was written after all its intents. Such a record claims a single key in
-// several spans. Release 0.3 probes for that one, finds it, and so comes to the same decision.
+// several spans.
 inline bool IsDecided(const kv::WriteSet& recorded) {
   return recorded.keys == 1 && recorded.spans.size() > 1;
 }
@@ -106,7 +106,7 @@ class RangedCommit {
   // If one range has all keys, lets it pick a later timestamp. REQUIRES: the reads hold at `ts_`.
   Task<std::optional<Outcome>> TryInOneRange();
   Task<std::optional<Outcome>> TryStaged(std::vector<kv::BatchRequest> checks);
-  Task<Outcome> StageRecordLast(std::vector<kv::Write> anchor_write);
+  Task<Outcome> StageRecordLast();
   Task<Outcome> OnRecordStaged(RoutedResponse routed);
   void SetAnchor(const AnchorChoice& anchor);
   Task<std::optional<Outcome>> AskAndMove(kv::Timestamp to);

@@ -19,10 +19,6 @@ kv::Error HistoricalError(const kv::Refusal& refusal) {
     return {.kind = kv::ErrorKind::kHistoryGone,
             .message = "the rows of that time have been garbage collected"};
   }
-  if (std::holds_alternative<kv::ReadUncertain>(refusal)) {
-    return {.kind = kv::ErrorKind::kUnavailable,
-            .message = "a node of an earlier release cannot read the past"};
-  }
   return ToError(refusal);
 }
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <string>
 
-#include "base/cluster_format.h"
 #include "sim/three_nodes_test_util.h"
 
 namespace steno::sim {
@@ -12,8 +11,7 @@ namespace {
 
 class BrokenLink : public ThreeNodesTest {
  protected:
-  explicit BrokenLink(ClusterFormat format = kNewestFormat)
-      : ThreeNodesTest({.tuning = {}, .format = static_cast<int64_t>(format)}) {
+  BrokenLink() : ThreeNodesTest({.tuning = {}}) {
     Sql(0, "CREATE TABLE t AS SELECT 0 AS n");
     Wait(5 * kNsPerSecond);
     leaseholder_ = Leaseholder();
@@ -130,20 +128,6 @@ TEST_P(OneWayNode, StallsAForwardedEtcdWriteNoLonger) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Both, OneWayNode, testing::Bool());
-
-class BrokenLinkBeforeFormat8 : public BrokenLink {
- protected:
-  BrokenLinkBeforeFormat8() : BrokenLink(ClusterFormat::kBoundRoutines) {}
-};
-
-TEST_F(BrokenLinkBeforeFormat8, FailsTheHealthCheck) {
-  CutBothWays();
-  Wait(20 * kNsPerSecond);
-  EXPECT_NE(Sql(gateway_, "UPDATE t SET n = n + 1"), "UPDATE 1");
-  EXPECT_FALSE(cluster_.node(gateway_).CheckHealth().ok());
-  network_.MendAll();
-  ExpectAllNodesServe(0);
-}
 
 }  // namespace
 }  // namespace steno::sim

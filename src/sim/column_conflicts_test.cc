@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "kv/api/cluster_formats.h"
 #include "sim/three_nodes_test_util.h"
 
 namespace steno::sim {
@@ -63,9 +62,6 @@ std::vector<ColumnUse> ColumnUses() {
 
 class ColumnConflicts : public ThreeNodesTest {
  protected:
-  explicit ColumnConflicts(int64_t format = kv::kFormat.highest)
-      : ThreeNodesTest({.tuning = {}, .format = format, .segment_bytes = 1 << 20}) {}
-
   void MakeTables(const std::string& setup, bool split = false) {
     ASSERT_EQ(
         Second("DROP TABLE IF EXISTS t, copies, mine, theirs CASCADE;"
@@ -192,18 +188,6 @@ TEST_F(ColumnConflicts, AnUpdateKeepsTheColumnsThatOthersHaveChanged) {
   ASSERT_EQ(First("BEGIN; SAVEPOINT first; SELECT spare FROM t WHERE id = 1"), "");
   ASSERT_EQ(Second(kChangeUsed), "");
   EXPECT_NE(First(kChangeSpare).find("violates check constraint"), std::string::npos);
-}
-
-class ColumnConflictsBeforeFinalizing : public ColumnConflicts {
- protected:
-  ColumnConflictsBeforeFinalizing()
-      : ColumnConflicts(static_cast<int64_t>(kv::ClusterFormat::kPlacement)) {}
-};
-
-TEST_F(ColumnConflictsBeforeFinalizing, WholeRowsConflict) {
-  MakeTables("");
-  EXPECT_EQ(CommitAfterChange("SELECT used FROM t WHERE id = 1", kChangeSpare), kColumnConflict);
-  EXPECT_EQ(CommitBelowRead("SELECT used FROM t WHERE id = 1", kChangeSpare), kColumnConflict);
 }
 
 }  // namespace

@@ -22,8 +22,7 @@ class Reservations : public ThreeNodesTest {
  protected:
   static constexpr int kClients = 8;
 
-  explicit Reservations(int64_t format = kv::kFormat.highest)
-      : ThreeNodesTest({.tuning = {}, .format = format, .segment_bytes = 1 << 20}) {
+  Reservations() {
     Sql(0,
         "CREATE TABLE counters (id int PRIMARY KEY, n int); INSERT INTO counters VALUES (1, 0);"
         "CREATE TABLE items (id serial PRIMARY KEY, list int, position int);"
@@ -294,15 +293,6 @@ TEST_F(ReservationsOfALog, AStageStopsWaitingWhenItsIntentIsMet) {
   Wait(300 * kNsPerMs);
   EXPECT_EQ(*committed, "COMMIT");
   EXPECT_NE(*read, "");
-}
-
-class ReservationsBeforeFinalize : public Reservations {
- protected:
-  ReservationsBeforeFinalize() : Reservations(/*format=*/7) {}
-};
-
-TEST_F(ReservationsBeforeFinalize, AreLearnedFromFailures) {
-  ExpectQueueing(Counter(), true);
 }
 
 }  // namespace

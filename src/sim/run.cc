@@ -71,14 +71,8 @@ bool Streams(const Drawn& drawn) {
       drawn.workloads, [](const std::string& name) { return name.starts_with("sql_stream"); });
 }
 
-// The extension needs the newest format.
 bool Schedules(const Drawn& drawn) {
   return Chosen(drawn.workloads, "sql_cron");
-}
-
-// Slots and vector indexes are refused before format 7.
-bool NeedsFormat7(const Drawn& drawn) {
-  return Streams(drawn) || Chosen(drawn.workloads, "sql_vector");
 }
 
 // The workloads have a few dozen rows. Each threshold is shrunk to that size in half of the runs,
@@ -126,11 +120,6 @@ void DrawPlacement(const SimOptions& options, Rng* rng, Drawn* drawn) {
   cluster.tuning.quiesce_after_ns =
       rng->Chance(1, 2) ? kNsPerSecond : rng->Between(50, 300) * kNsPerMs;
   const bool all_faults = Chosen(options.faults, "all");
-  // An upgraded cluster that is not finalized has no planner.
-  if (all_faults && rng->Chance(1, 8) && !NeedsFormat7(*drawn) && !Schedules(*drawn)) {
-    cluster.format = static_cast<int64_t>(kv::ClusterFormat::kTraces);
-    return;
-  }
   for (auto i = static_cast<size_t>(Fault::kJoin); i <= static_cast<size_t>(Fault::kCorrupt); ++i) {
     const bool lucky = rng->Chance(1, i == static_cast<size_t>(Fault::kCorrupt) ? 8 : 3);
     if (!(all_faults ? lucky : Chosen(options.faults, FaultNames()[i]))) continue;
@@ -183,16 +172,11 @@ RegionRoundTripsUs DrawDistances(uint64_t seed, Rng* rng) {
   return round_trips_us;
 }
 
-// DrawPlacement has chosen the runs that begin at format 5. Three upgrades in four are finalized.
+// Three seeds in eleven begin at the previous release's format. Three in four of those finalize.
 void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* drawn) {
-  int64_t& format = drawn->cluster.format;
-  if (!Chosen(options.faults, "all") || Schedules(*drawn)) return;
-  if (format == kv::kFormat.highest && seed % 11 < 3) {
-    const bool is_sixth = seed % 11 < 2 && !NeedsFormat7(*drawn);
-    format = static_cast<int64_t>(is_sixth ? kv::ClusterFormat::kPlacement
-                                           : kv::ClusterFormat::kBoundRoutines);
-  }
-  if (format == kv::kFormat.highest || rng->Chance(1, 4)) return;
+  if (!Chosen(options.faults, "all") || seed % 11 >= 3) return;
+  drawn->cluster.format = static_cast<int64_t>(kOldestServedFormat);
+  if (rng->Chance(1, 4)) return;
   drawn->finalize_at_ops_left = static_cast<int>(rng->Between(options.ops / 4, options.ops));
 }
 
@@ -260,8 +244,7 @@ void DrawRegionsAndTheirFaults(const SimOptions& options, uint64_t seed, Rng* rn
 bool SurvivesBrokenLink(const Drawn& drawn) {
   const auto has = [&drawn](Fault fault) { return drawn.faults.contains(fault); };
   return has(Fault::kLink) && !has(Fault::kLose) && !has(Fault::kDecommission) &&
-         !has(Fault::kZone) && !has(Fault::kRegion) &&
-         kv::HasFormat(drawn.cluster.format, kv::ClusterFormat::kEighth);
+         !has(Fault::kZone) && !has(Fault::kRegion);
 }
 
 Drawn Draw(const SimOptions& options, uint64_t seed, Rng rng) {

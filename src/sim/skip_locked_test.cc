@@ -5,7 +5,6 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
-#include "kv/api/cluster_formats.h"
 #include "sim/three_nodes_test_util.h"
 
 namespace steno::sim {
@@ -16,8 +15,7 @@ class SkipLocked : public ThreeNodesTest, public testing::WithParamInterface<con
  protected:
   static constexpr int64_t kRoundTripNs = 20 * kNsPerMs;
 
-  explicit SkipLocked(int64_t format = kv::kFormat.highest)
-      : ThreeNodesTest({.tuning = {}, .format = format, .segment_bytes = 1 << 20}) {
+  SkipLocked() {
     Sql(0,
         "CREATE TABLE jobs (id int PRIMARY KEY, due int, note text); CREATE INDEX ON jobs (due);"
         "INSERT INTO jobs SELECT i, i, '' FROM generate_series(1, 900) i");
@@ -119,24 +117,6 @@ TEST_P(SkipLocked, RemoteWorkersDoNotStarveWithCommitsOverRanges) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Orders, SkipLocked, testing::Values("id", "due", "id + due"));
-
-class SkipLockedDuringAnUpgrade : public SkipLocked {
- protected:
-  SkipLockedDuringAnUpgrade() : SkipLocked(static_cast<int64_t>(kv::ClusterFormat::kPlacement)) {}
-};
-
-// A node of release 0.3 does not know spares, so the gateway tries as many rows as it lacks.
-TEST_P(SkipLockedDuringAnUpgrade, SendsNoSpares) {
-  const int holder = Leaseholder();
-  Hold(holder, "id <= 40");
-  Sql((holder + 1) % 3, "BEGIN");
-  const int64_t began_ns = scheduler_.now_ns();
-  EXPECT_EQ(Take((holder + 1) % 3, 1), "{41}");
-  EXPECT_GE(scheduler_.now_ns() - began_ns, 40 * kRoundTripNs);
-  EXPECT_EQ(Take((holder + 2) % 3, 2), "{42,43}");
-}
-
-INSTANTIATE_TEST_SUITE_P(Orders, SkipLockedDuringAnUpgrade, testing::Values("id", "id + due"));
 
 using SkipLockedByKey = SkipLocked;
 

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "sim/regions/goal_checks.h"
 #include "sim/regions/region_checks.h"
@@ -322,33 +321,6 @@ TEST_F(NonVoters, NeitherMakeNorBreakAQuorum) {
   }
   EXPECT_EQ(Sql(leader, "UPDATE t SET n = n + 1 WHERE id = 1 RETURNING n"), "5");
   EXPECT_GT(cluster_.counters()["commits checked beside non-voters"], 0U);
-}
-
-class BeforeFormat8 : public ThreeRegionsTest {
- protected:
-  static ClusterOptions AtFormat7() {
-    ClusterOptions options = InRegions(3);
-    options.format = static_cast<int64_t>(kv::ClusterFormat::kBoundRoutines);
-    return options;
-  }
-  BeforeFormat8() : ThreeRegionsTest(AtFormat7()) {}
-};
-
-TEST_F(BeforeFormat8, TablespacesAreRefusedAndClausesIgnored) {
-  const char* const create = "CREATE TABLESPACE s WITH (home = 'r2')";
-  for (const char* text : {create, "ALTER TABLESPACE pg_default SET (home = 'r2')",
-                           "DROP TABLESPACE s", "CREATE DATABASE d TABLESPACE s"}) {
-    EXPECT_EQ(StateOf(1, text), "55000") << text;
-  }
-  Must(1, "CREATE TABLE t (id int) TABLESPACE s; INSERT INTO t VALUES (1)");
-  Must(1, "ALTER TABLE t SET TABLESPACE s");
-  Wait(3 * kNsPerSecond);
-  Must(1, fmt::format("ALTER SYSTEM SET {} = {}", kv::kFormat.name, kv::kFormat.highest));
-  Wait(3 * kNsPerSecond);
-  Must(1, create);
-  EXPECT_EQ(Sql(1, "SELECT reltablespace FROM pg_class WHERE relname = 't'"), "0");
-  Must(1, "ALTER TABLE t SET TABLESPACE s");
-  EXPECT_EQ(Sql(2, "SELECT id FROM t"), "1");
 }
 
 // Voters on nodes 1 to 3, and non-voters on nodes 4 and 5.

@@ -129,10 +129,13 @@ class CoordTest : public testing::Test {
   txn::RangeCache ranges_{
       {.range = kv::RangeId(1), .replicas = {kv::NodeId(1)}, .leaseholder = kv::NodeId(1)}};
   txn::Router router_{{.nodes = &cluster_, .ranges = &ranges_, .clock = &time_.clock()}, Rng(1)};
-  txn::GatewayDb db_{
-      &router_, &clock_, &executor_, Rng(2), {.retention_horizon = [this](int64_t age_us) {
-        return clock_.Now().Plus(-age_us);
-      }}};
+  txn::GatewayDb db_{&router_,
+                     &clock_,
+                     &executor_,
+                     txn::SettingsAt(kNewestFormat),
+                     Rng(2),
+                     {.retention_horizon = [this](int64_t age_us) {
+        return clock_.Now().Plus(-age_us); }}};
   TaskScope scope_;
   // Two nodes that reach each other; the first serves all ranges.
   Other of_all_{kv::NodeId(1), kv::NodeId(2), &other_, &executor_};

@@ -125,8 +125,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
           .local = this},
       seams_.rng.Fork());
   if (seams_.spill != nullptr) txn_overflow_ = std::make_unique<TxnOverflow>(seams_.spill);
-  db_ = std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, seams_.rng.Fork(),
-                                         MakeGatewayOptions());
+  db_ =
+      std::make_unique<txn::GatewayDb>(router_.get(), &clock_, seams_.executor, &cluster_settings_,
+                                       seams_.rng.Fork(), MakeGatewayOptions());
   access_ = std::make_unique<NodeAccess>(options_.id, &inquiries_, messenger_.get(), store_.get(),
                                          seams_.engine, &ranges_);
   access_->set_monitor(seams_.monitor);

@@ -2,10 +2,13 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <memory>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
 
+#include "base/cluster_format.h"
 #include "sim/three_nodes_test_util.h"
 
 namespace steno::sim {
@@ -146,14 +149,22 @@ TEST_F(SlowHome, GetsItsLeasesBackOnlyWithItsLinks) {
 }
 
 // The delay of the slow node's inbound frames, and how far its clock is behind, in milliseconds.
-class SlowReader : public SlowLinks, public testing::WithParamInterface<std::pair<int, int>> {
+using DelayAndSkew = std::pair<int, int>;
+
+class SlowReader : public SlowLinks,
+                   public testing::WithParamInterface<std::tuple<DelayAndSkew, ClusterFormat>> {
  protected:
+  SlowReader()
+      : SlowLinks({.tuning = {},
+                   .format = static_cast<int64_t>(std::get<ClusterFormat>(GetParam())),
+                   .segment_bytes = 1 << 20}) {}
+
   void SetUp() override {
     SlowLinks::SetUp();
     writer_ = Leaseholder();
     slow_ = (writer_ + 1) % 3;
     ASSERT_EQ(Sql(slow_, "SELECT n FROM t WHERE id = 1"), "0");
-    const auto [delay_ms, behind_ms] = GetParam();
+    const auto [delay_ms, behind_ms] = std::get<DelayAndSkew>(GetParam());
     Delay(slow_, Delayed::kInbound, delay_ms);
     Wait(8 * kNsPerSecond);
     cluster_.clock(slow_).SetSkewUs(int64_t{-behind_ms} * 1000);
@@ -178,23 +189,31 @@ TEST_P(SlowReader, SeesEveryAcknowledgedWrite) {
   }
 }
 
+// The backup writes a key that every node keeps reading. Its commit is slow, and ends only if the
+// range picks the timestamp.
 TEST_P(SlowReader, BacksUpEveryAcknowledgedWrite) {
-  const auto choose_time = [](server::BackupService* backups, kv::Timestamp* upto) -> Task<void> {
+  using Upto = std::optional<kv::Timestamp>;
+  const auto choose_time = [](server::BackupService* backups,
+                              std::shared_ptr<Upto> upto) -> Task<void> {
     rpc::ExportQuery query{.span = kv::keys::IdCounters(), .after = {}, .upto = {}};
     const auto answer = co_await backups->Export(std::move(query));
     EXPECT_TRUE(answer.ok()) << answer.status();
-    if (answer.ok()) *upto = answer->upto;
+    *upto = answer.ok() ? answer->upto : kv::Timestamp();
   };
   ASSERT_EQ(Sql(writer_, "UPDATE t SET n = 1"), "UPDATE 1");
   const kv::Timestamp written = cluster_.node(writer_).clock().Latest();
-  kv::Timestamp upto;
-  Run(slow_, choose_time(&cluster_.node(slow_).backups(), &upto));
-  EXPECT_GT(upto, written);
+  const auto upto = std::make_shared<Upto>();
+  cluster_.SpawnClient(slow_, choose_time(&cluster_.node(slow_).backups(), upto));
+  for (int second = 0; second < 120 && !upto->has_value(); ++second) Wait(kNsPerSecond);
+  ASSERT_TRUE(upto->has_value()) << "the backup has not begun after two minutes";
+  EXPECT_GT(**upto, written);
 }
 
-INSTANTIATE_TEST_SUITE_P(All, SlowReader,
-                         testing::Values(std::pair(400, 600), std::pair(800, 900),
-                                         std::pair(1500, 1700)));
+INSTANTIATE_TEST_SUITE_P(
+    All, SlowReader,
+    testing::Combine(testing::Values(DelayAndSkew(400, 600), DelayAndSkew(800, 900),
+                                     DelayAndSkew(1500, 1700)),
+                     testing::Values(ClusterFormat::kEighth, ClusterFormat::kNinth)));
 
 }  // namespace
 }  // namespace steno::sim

@@ -10,7 +10,7 @@ namespace steno::kv {
 namespace {
 
 constexpr uint8_t kVersion = 1;
-// A message has the oldest version that holds it. Nodes of release 0.5 send all of these.
+// A message has the oldest version that holds it.
 // Also has ScanReply::computed and the fields that NeedsExtension looks at.
 constexpr uint8_t kExtendedVersion = 2;
 // Also has column masks.
@@ -25,6 +25,8 @@ constexpr uint8_t kOverloadVersion = 6;
 constexpr uint8_t kGoalVersion = 7;
 // Also has the fields for gap locks.
 constexpr uint8_t kGapVersion = 8;
+// Also has CommitRequest::earliest. Nodes of release 0.5 cannot read it.
+constexpr uint8_t kEarliestVersion = 9;
 
 // Encoder and Decoder are two directions of one description: Fields(archive, message) names the
 // fields once, so that both sides cannot disagree.
@@ -55,7 +57,7 @@ class Encoder {
 class Decoder {
  public:
   explicit Decoder(std::string_view in) : r_(in) {
-    version_ = Tag(kGapVersion + 1);
+    version_ = Tag(kEarliestVersion + 1);
     ok_ = version_ >= kVersion;
   }
 
@@ -321,6 +323,7 @@ template <typename A, typename M>
 void Fields(A& a, M& m) {
   All(a, m.writes, m.reads, m.expires_at);
   if (a.version() >= kColumnsVersion) Put(a, m.column_reads);
+  if (a.version() >= kEarliestVersion) Put(a, m.earliest);
 }
 
 template <typename A, typename M>
@@ -486,6 +489,11 @@ bool HasColumnMask(const Request& request) {
   return refresh != nullptr && !refresh->column_reads.empty();
 }
 
+bool HasEarliest(const Request& request) {
+  const auto* commit = std::get_if<CommitRequest>(&request);
+  return commit != nullptr && !commit->earliest.empty();
+}
+
 bool ConcernsReservations(const Request& request) {
   if (const auto* rollback = std::get_if<RollbackRequest>(&request)) {
     return !rollback->reservers.empty();
@@ -563,6 +571,7 @@ bool Decode(std::string_view bytes, M* message) {
 }  // namespace
 
 std::string EncodeRequest(const BatchRequest& request) {
+  if (std::ranges::any_of(request.requests, HasEarliest)) return Encode(request, kEarliestVersion);
   if (ConcernsGap(request)) return Encode(request, kGapVersion);
   if (request.queueing.takes_part || !request.refreshes.empty() || !request.companions.empty() ||
       std::ranges::any_of(request.requests, ConcernsReservations)) {

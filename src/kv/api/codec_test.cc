@@ -330,6 +330,23 @@ TEST(Codec, OnlyColumnMasksNeedTheThirdVersion) {
   EXPECT_EQ(std::get<CommitRequest>(decoded.requests[0]).present.at(0), "p");
 }
 
+TEST(Codec, OnlyACommitWithAnEarliestTimeHasVersion9) {
+  BatchRequest request;
+  request.queueing.takes_part = true;
+  request.requests = {CommitRequest{.writes = {{"k", "v"}}, .latest = Timestamp(9)}};
+  EXPECT_EQ(EncodeRequest(request)[0], 5);
+  std::get<CommitRequest>(request.requests[0]).earliest = Timestamp(7);
+  std::string bytes = EncodeRequest(request);
+  EXPECT_EQ(bytes[0], 9);
+  BatchRequest decoded;
+  ASSERT_TRUE(DecodeRequest(bytes, &decoded));
+  EXPECT_TRUE(decoded.queueing.takes_part);
+  EXPECT_EQ(std::get<CommitRequest>(decoded.requests[0]).earliest, Timestamp(7));
+  EXPECT_EQ(std::get<CommitRequest>(decoded.requests[0]).latest, Timestamp(9));
+  bytes[0] = 10;
+  EXPECT_FALSE(DecodeRequest(bytes, &decoded));
+}
+
 TEST(Codec, CutAndDamagedBytesAreRefusedOrDecodeToSomethingElse) {
   const std::string request = EncodeRequest(SampleRequest());
   const std::string response = EncodeResponse(SampleResponse());

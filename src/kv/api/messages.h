@@ -122,6 +122,9 @@ struct CommitRequest {
   // Not sent: the node that serves a forwarded update or a node batch sets it.
   bool abortable = false;
   std::vector<ColumnRead> column_reads = {};  // as in RefreshRequest
+  // Commits at or above it, with the reads validated up to there (ADR 36). Not with `exact`.
+  // Only from ClusterFormat::kNinth on.
+  Timestamp earliest = {};
 };
 
 // Ends the transaction's claims: locks, queued waits. Alone in its batch. Also for transactions

@@ -48,7 +48,7 @@ class CommitEvaluation : public Evaluation {
   // Whether there is anything to do still.
   MaybeAnswer Begin(const EvalContext& context) {
     begun_ = true;
-    commit_ts_ = context.txn->read_ts;
+    commit_ts_ = std::max(context.txn->read_ts, request_.earliest);
     newest_.reserve(request_.writes.size());
     if (const TxnRecord* const record = context.state->committed().Find(context.txn->id)) {
       return kv::Reply(kv::CommitReply{record->commit_ts});

@@ -13,7 +13,7 @@
 //     [present=(K ...)]
 //     [held=(K@VERSION K ...) [since=T]]         likewise of a refresh; no version: K is absent
 //     [pieces=N]
-//     [exact]
+//     [exact | earliest=T]
 //   bulk ts=T put=(K=V ...) [absent] | clear k=K end=K
 //   bulk ts=T put=(K=V ...) [absent] sorted [ssts]    as sorted rows; an SST may carry them
 //   stage txn=N ts=T put=(K=V ...) [del=(K ...)] [record] [expires=T]    its anchor is `a`
@@ -294,6 +294,7 @@ class EvalRunner : public datadriven::Runner {
     commit.present = command.ListArg("present");
     if (command.Has("columns")) commit.column_reads = {ColumnReadOf(command)};
     commit.exact = command.Flag("exact");
+    commit.earliest = ParseTs(command.Arg("earliest", "0"));
     commit.held = HeldOf(command);
     commit.expires_at = ParseTs(command.Arg("expires", "900"));
     return InPieces(command, EvaluateCommit(&commit, batch));

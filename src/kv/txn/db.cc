@@ -24,8 +24,8 @@ using kv::KvResult;
 
 }  // namespace
 
-GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor, Rng rng,
-                     const GatewayOptions& options)
+GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor,
+                     const kv::ClusterSettings* settings, Rng rng, const GatewayOptions& options)
     : node_(options.node),
       clock_(clock),
       heartbeater_(router, &clock->clock(),
@@ -65,6 +65,7 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
                .contended = &contended_,
                .reservers = &reservers_,
                .gap_locks = &gap_locks_,
+               .settings = settings,
                .overflow = options.overflow,
                .thresholds = options.thresholds,
                .node = options.node,

@@ -66,8 +66,8 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
  public:
   // The pointers outlive it. `rng` must be seeded differently in each life of each node, or
   // transaction ids collide.
-  GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor, Rng rng,
-            const GatewayOptions& options = {});
+  GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor,
+            const kv::ClusterSettings* settings, Rng rng, const GatewayOptions& options = {});
   ~GatewayDb() override;
 
   std::unique_ptr<kv::Txn> Begin(kv::TxnOptions options) override;

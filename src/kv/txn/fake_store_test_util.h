@@ -261,7 +261,7 @@ class FakeStore {
     }
     hlc::HybridClock& hlc = ranges_->ClockOf(asked_);
     if (hlc.Now() > r.expires_at) return kv::Refusal(kv::TxnAborted{"it began too late"});
-    kv::Timestamp at = txn.read_ts;
+    kv::Timestamp at = std::max(txn.read_ts, r.earliest);
     if (r.exact) {
       if (auto refusal = NoPlace(txn, r.writes)) return *std::move(refusal);
     }

@@ -89,7 +89,8 @@ class RandomGateways {
           wall(of->wall, skew_us),
           clock(&wall, kMaxOffsetUs),
           router({.nodes = this, .ranges = &ranges, .clock = &wall}, of->rng->Fork()),
-          db(&router, &clock, of->executor, of->rng->Fork()) {}
+          db(&router, &clock, of->executor,
+             SettingsAt(skew_us % 2 == 0 ? kNewestFormat : kOldestServedFormat), of->rng->Fork()) {}
     // Once it has crashed nothing leaves it, and nothing that arrives is heard.
     Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node,
                                                   kv::BatchRequest request) override {

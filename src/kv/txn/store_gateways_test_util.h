@@ -84,7 +84,7 @@ class StoreGateways {
           wall(&of->group_.time().clock(), skew_us),
           clock(&wall, kMaxOffsetUs),
           router({.nodes = this, .ranges = &ranges, .clock = &wall}, Rng(1)),
-          db(&router, &clock, &of->executor_, Rng(node.value()),
+          db(&router, &clock, &of->executor_, SettingsAt(kNewestFormat), Rng(node.value()),
              {.node = node,
               .overflow = of->overflow,
               .thresholds = of->thresholds,

@@ -14,6 +14,9 @@
 #include "kv/txn/thresholds.h"
 #include "kv/txn/write_buffer.h"
 
+namespace steno::kv {
+class ClusterSettings;
+}  // namespace steno::kv
 namespace steno::txn {
 
 class ClockExchange;
@@ -45,6 +48,7 @@ struct TxnContext {
   ContendedSites* contended = nullptr;
   OpenReservers* reservers = nullptr;
   GapLocks* gap_locks = nullptr;
+  const kv::ClusterSettings* settings = nullptr;  // for kv::HasFormat
   // Where writes go that have no place in memory; null: they have to.
   OverflowSpace* overflow = nullptr;
   Thresholds thresholds = {};

@@ -15,6 +15,7 @@
 //   commit T | rollback T | drop T (destroys it) | ids NAME COUNT
 //   other K=V ...                     another gateway commits; its clock is `ahead` of ours
 //   lose-locks (the leases change) | node-batches (commits use them from now on)
+//   format N                          of the cluster; at first the newest
 //   ahead MS | fault KIND ... (for the next requests) | leaseholder N | advance MS
 //   locks | heartbeats | log (the requests since the last log)
 //   intents | records                 what transactions over ranges have left
@@ -128,7 +129,7 @@ struct DescribeRequest {
     out += ", reads" + (r.reads.empty() ? " none" : Spans(r.reads)) + Columns(r.column_reads);
     for (const kv::Key& key : r.present) absl::StrAppend(&out, ", with ", key);
     out += Held(r.held);
-    return out;
+    return r.earliest.empty() ? out : out + ", from the floor";
   }
   std::string operator()(const kv::RollbackRequest&) const { return "rollback"; }
   std::string operator()(const kv::HeartbeatRequest&) const { return "heartbeat"; }
@@ -207,7 +208,10 @@ class TxnRunner : public datadriven::Runner {
     };
     router_ = std::make_unique<Router>(
         RouterOptions{.nodes = cluster_.get(), .ranges = &ranges_, .clock = &wall_}, Rng(1));
-    db_ = std::make_unique<GatewayDb>(router_.get(), &gateway_clock_, &executor_, Rng(2));
+    settings_.Set(kv::kFormat, kv::kFormat.highest);
+    settings_.SetKnown();
+    db_ =
+        std::make_unique<GatewayDb>(router_.get(), &gateway_clock_, &executor_, &settings_, Rng(2));
   }
   ~TxnRunner() override {
     txns_.clear();
@@ -230,6 +234,7 @@ class TxnRunner : public datadriven::Runner {
       cluster_->ranges.LoseLocks();
       return "";
     }
+    if (c.name == "format") return settings_.Set(kv::kFormat, std::stoll(c.Word(0))), "";
     if (c.name == "node-batches") {
       cluster_->node_batches = true;
       return "";
@@ -491,6 +496,7 @@ class TxnRunner : public datadriven::Runner {
   RangeCache ranges_{{.range = kv::RangeId(1),
                       .replicas = {kv::NodeId(1), kv::NodeId(2), kv::NodeId(3)},
                       .leaseholder = kv::NodeId()}};
+  kv::ClusterSettings settings_;
   std::unique_ptr<Router> router_;
   std::unique_ptr<GatewayDb> db_;
   TaskScope scope_;

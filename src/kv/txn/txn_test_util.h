@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
@@ -25,6 +27,15 @@
 #include "testing/virtual_time.h"
 
 namespace steno::txn {
+
+// The settings of a cluster at `format`, for a gateway that no node provides with them.
+inline const kv::ClusterSettings* SettingsAt(ClusterFormat format) {
+  static auto& all = *new std::array<kv::ClusterSettings, kv::kFormat.highest + 1>;
+  kv::ClusterSettings& settings = all.at(static_cast<size_t>(format));
+  settings.Set(kv::kFormat, static_cast<int64_t>(format));
+  settings.SetKnown();
+  return &settings;
+}
 
 // A wall clock that is off by a constant.
 class SkewedClock : public Clock {

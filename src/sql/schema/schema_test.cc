@@ -219,7 +219,7 @@ class SchemaRunner final : public datadriven::Runner {
   txn::RangeCache ranges_{
       {.range = kv::RangeId(1), .replicas = {kv::NodeId(1)}, .leaseholder = kv::NodeId(1)}};
   txn::Router router_{{.nodes = &cluster_, .ranges = &ranges_, .clock = &wall_}, Rng(1)};
-  txn::GatewayDb db_{&router_, &clock_, &executor_, Rng(2)};
+  txn::GatewayDb db_{&router_, &clock_, &executor_, txn::SettingsAt(kNewestFormat), Rng(2)};
   Catalog catalog_;
   int64_t last_row_id_ = 0;
   TaskScope scope_;

@@ -56,7 +56,7 @@ class CommitSteps {
         : all(of),
           clock(&of->group_.time().clock(), 500'000),
           router({.nodes = this, .ranges = &ranges, .clock = &clock.clock()}, Rng(seed)),
-          db(&router, &clock, &of->executor_, Rng(seed + 10)) {}
+          db(&router, &clock, &of->executor_, SettingsAt(kNewestFormat), Rng(seed + 10)) {}
     Task<std::optional<kv::BatchResponse>> SendTo(kv::NodeId node,
                                                   kv::BatchRequest request) override {
       co_await all->Step(this);

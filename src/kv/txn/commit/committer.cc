@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/status_macros.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/api/commit_expiry.h"
 #include "kv/api/keys.h"
 #include "kv/txn/bulk/load_splitter.h"
@@ -181,11 +182,16 @@ Task<KvResult<Timestamp>> Committer::SendCommit(kv::BatchRequest batch, Timestam
   if (!sender_.known_guards().empty()) request.latest = sender_.known_guards().until();
   if (const Timestamp floor = context_->commit_floor->For(batch.txn.read_ts);
       floor > batch.txn.read_ts) {
-    // A range would commit at the timestamp from which it validates, unless something pushes it.
-    if (!request.reads.empty() || !request.column_reads.empty()) {
+    // At format 8 a leaseholder may not know `earliest`, and would commit at the timestamp from
+    // which it validates. Only that format needs RangedCommit for a commit that one range can take.
+    const bool has_earliest = kv::HasFormat(*context_->settings, ClusterFormat::kNinth);
+    if (request.reads.empty() && request.column_reads.empty()) {
+      batch.txn.read_ts = batch.txn.uncertainty_limit = floor;
+    } else if (has_earliest && (request.latest.empty() || floor <= request.latest)) {
+      request.earliest = floor;
+    } else {
       co_return co_await CommitRanged(std::move(batch), present_at, /*maybe_committed=*/false);
     }
-    batch.txn.read_ts = batch.txn.uncertainty_limit = floor;
   }
   RoutedResponse response = co_await context_->router->Send(batch);
   // A commit waits for reservations once.

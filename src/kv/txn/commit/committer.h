@@ -5,8 +5,8 @@
 // validate, and nothing to send unless locks are to be released.
 //
 // ChooseRoute (commit_route.h) picks the route. If one range holds all that was read and
-// written, it validates and writes in one command. RangedCommit takes over otherwise, and if the
-// reads have to be validated up to the CommitFloor.
+// written, it validates and writes in one command. RangedCommit takes over otherwise. At format 8
+// it also does if the reads have to be validated up to the CommitFloor.
 //
 // Thread-compatible.
 #pragma once

@@ -66,7 +66,7 @@ RangedCommit::RangedCommit(const TxnContext* context, CommitFacts* facts, kv::Ba
       present_at_(present_at) {
   auto& commit = std::get<kv::CommitRequest>(batch_.requests[0]);
   commit.exact = true;
-  commit.latest = {};
+  commit.earliest = commit.latest = {};
   reads_ = std::exchange(commit.reads, {});
   column_reads_ = std::exchange(commit.column_reads, {});
   held_ = std::exchange(commit.held, {});
@@ -212,6 +212,7 @@ Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryExact(
 }
 
 // Frequent readers of a written key would refuse each timestamp that a distant gateway picks.
+// Only format 8 needs it: later, such a commit goes to its range with CommitRequest::earliest.
 Task<std::optional<RangedCommit::Outcome>> RangedCommit::TryInOneRange() {
   kv::BatchRequest batch = batch_;
   auto& commit = std::get<kv::CommitRequest>(batch.requests[0]);

@@ -231,10 +231,8 @@ std::optional<PlacementViolation> FindViolation(const PlacementGoal& goal, const
                                                 const std::map<NodeId, std::string>& localities) {
   const bool is_first = range.span.start == keys::kGlobalMin;
   PlacementGoal wanted = is_first ? goal.ForFirstRange() : goal;
-  // Range 1 may have this option for the sake of any tablespace (FirstRangeGoal).
-  if (is_first && (goal.survive == Survive::kRegion || range.goal.survive == Survive::kRegion)) {
-    wanted.survive = Survive::kRegion;
-  }
+  // Whether range 1 has this option depends on all tablespaces and on the format (FirstRangeGoal).
+  if (is_first && range.goal.survive == Survive::kRegion) wanted.survive = Survive::kRegion;
   if (auto outside = FindReplicaOutside(wanted, range, localities)) return outside;
   const bool awaits_split = is_first && range.span.end == keys::kGlobalMax && !goal.empty();
   if (range.goal != wanted || awaits_split) {

@@ -81,8 +81,9 @@ PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id) {
   return own_goal(id).Or(own_goal(kDefaultTablespace));
 }
 
-PlacementGoal FirstRangeGoal(const TablespaceRecords& records) {
+PlacementGoal FirstRangeGoal(const TablespaceRecords& records, ClusterFormat format) {
   PlacementGoal goal = EffectiveGoal(records, kDefaultTablespace).ForFirstRange();
+  if (format < ClusterFormat::kNinth) return goal;
   for (const auto& [id, record] : records) {
     if (!record.dropped && record.goal.survive == Survive::kRegion) goal.survive = Survive::kRegion;
   }

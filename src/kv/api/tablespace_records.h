@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "base/cluster_format.h"
 #include "kv/api/placement_goal.h"
 #include "kv/api/txn.h"
 
@@ -31,8 +32,8 @@ Task<KvResult<bool>> IsTablespaceDropped(Txn* txn, TablespaceId id);
 // The tablespace's goal after Or(). One without a record has that of pg_default.
 PlacementGoal EffectiveGoal(const TablespaceRecords& records, TablespaceId id);
 // The goal of range 1. Every tablespace needs that range, so it has to survive a region if any of
-// them has to.
-PlacementGoal FirstRangeGoal(const TablespaceRecords& records);
+// them has to. That holds from format 9 on, because a planner of release 0.5 would undo it.
+PlacementGoal FirstRangeGoal(const TablespaceRecords& records, ClusterFormat format);
 // When the records that make up the tablespace's goal were last written.
 Timestamp GoalWrittenAt(const TablespaceRecords& records, TablespaceId id);
 // Returns the named tablespace that has all keys of `span`, if it has no record.

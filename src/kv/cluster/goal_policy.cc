@@ -25,7 +25,7 @@ std::optional<kv::PlacementGoal> GoalOfSpan(const GoalPolicy& policy, const kv::
   }
   kv::PlacementGoal goal = kv::EffectiveGoal(policy.records, id);
   if (span.start != kv::keys::kGlobalMin) return goal;
-  kv::PlacementGoal of_first = kv::FirstRangeGoal(policy.records);
+  kv::PlacementGoal of_first = kv::FirstRangeGoal(policy.records, policy.format);
   if (span.end > policy.first_user_key && !(goal.empty() && of_first.empty())) return std::nullopt;
   return of_first;
 }

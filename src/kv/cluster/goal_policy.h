@@ -30,6 +30,8 @@ struct GoalPolicy {
   kv::Key first_user_key = {};
   // The results of OrphanOf that are known to have no rows.
   std::set<kv::TablespaceId> empty_orphans = {};
+  // As of `read_at`, so that a later planner never acts on an earlier format.
+  ClusterFormat format = kNewestFormat;
 };
 
 std::vector<std::string> AllowedLocalities(const kv::PlacementGoal& goal,

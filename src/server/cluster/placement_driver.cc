@@ -248,7 +248,8 @@ Task<bool> PlacementDriver::RefreshTablespaces(Term* term) {
     }
     co_return false;
   }
-  if (known.goals.read_at.empty() || read->goals.records != known.goals.records) {
+  if (known.goals.read_at.empty() || read->goals.records != known.goals.records ||
+      read->goals.format != known.goals.format) {
     term->needs_plan = true;
   }
   known = *std::move(read);

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "sim/regions/regions_test_util.h"
 
 namespace steno::sim {
@@ -14,8 +15,9 @@ namespace {
 class FirstRangeSurvives : public ThreeRegionsTest,
                            public testing::WithParamInterface<const char*> {
  protected:
-  static ClusterOptions WithLargeHome() {
+  static ClusterOptions WithLargeHome(ClusterFormat format) {
     ClusterOptions options = {.nodes = 5, .tuning = {}, .segment_bytes = 1 << 20};
+    options.format = static_cast<int64_t>(format);
     for (const char region : std::string("aaabc")) {
       std::string locality = GetParam();
       std::ranges::replace(locality, 'R', region);
@@ -24,7 +26,8 @@ class FirstRangeSurvives : public ThreeRegionsTest,
     }
     return options;
   }
-  FirstRangeSurvives() : ThreeRegionsTest(WithLargeHome()) {
+  explicit FirstRangeSurvives(ClusterFormat format = kNewestFormat)
+      : ThreeRegionsTest(WithLargeHome(format)) {
     Must(0, "CREATE TABLE t (n int); INSERT INTO t VALUES (0)");
   }
 
@@ -73,6 +76,34 @@ TEST_P(FirstRangeSurvives, OrTheStatementIsRefused) {
 
 INSTANTIATE_TEST_SUITE_P(Tiers, FirstRangeSurvives,
                          testing::Values("region=R,zone=N", "zone=N,region=R", "rack=N,region=R"));
+
+class FirstRangeAtFormat8 : public FirstRangeSurvives {
+ protected:
+  FirstRangeAtFormat8() : FirstRangeSurvives(ClusterFormat::kEighth) {}
+
+  // Runs `statement`, which must not wait for a goal that range 1 gets only after finalizing.
+  void ExpectGoalOnlyAfterFinalizing(const std::string& statement) {
+    Must(0, statement);
+    Wait(5 * kNsPerSecond);
+    EXPECT_EQ(cluster_.Status(Leaseholder())->descriptor.goal.survive, kv::Survive::kUnset);
+    Must(0, "ALTER SYSTEM SET steno.format = 9");
+    Wait(5 * kNsPerSecond);
+    EXPECT_EQ(cluster_.Status(Leaseholder())->descriptor.goal.survive, kv::Survive::kRegion);
+  }
+};
+
+TEST_P(FirstRangeAtFormat8, IgnoresTheGoalOfTheDefault) {
+  constexpr char kAlter[] = "ALTER TABLESPACE pg_default SET (home = 'a', survive = 'region')";
+  ExpectGoalOnlyAfterFinalizing(kAlter);
+  Must(0, kAlter);
+  ExpectWritesWithoutTheHome();
+}
+
+TEST_P(FirstRangeAtFormat8, IgnoresTheGoalOfAnotherTablespace) {
+  ExpectGoalOnlyAfterFinalizing("CREATE TABLESPACE wide WITH (survive = 'region')");
+}
+
+INSTANTIATE_TEST_SUITE_P(Tiers, FirstRangeAtFormat8, testing::Values("region=R,zone=N"));
 
 }  // namespace
 }  // namespace steno::sim

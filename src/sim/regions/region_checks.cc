@@ -65,7 +65,7 @@ std::vector<std::string> RegionChecks::FindMisplaced(const kv::TablespaceRecords
     const range::RangeDescriptor& descriptor = status.descriptor;
     if (start == next) next = descriptor.span.end;
     const kv::PlacementGoal goal = start == kv::keys::kGlobalMin
-                                       ? kv::FirstRangeGoal(records)
+                                       ? kv::FirstRangeGoal(records, kNewestFormat)
                                        : kv::EffectiveGoal(records, kv::keys::TablespaceOf(start));
     if (const auto why = WhyMisplaced(descriptor, status.leader_node, goal, nodes)) {
       violations.push_back(fmt::format("r{} is misplaced: {}", status.range.value(), *why));

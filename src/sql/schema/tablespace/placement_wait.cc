@@ -10,6 +10,7 @@
 
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
+#include "kv/api/stored_format.h"
 #include "kv/api/tablespace_records.h"
 #include "sql/expr/function_host.h"
 #include "sql/types/errors.h"
@@ -69,22 +70,51 @@ Task<kv::KvResult<std::vector<kv::RangeInfo>>> ReadFirstRange(kv::Db* db) {
   return db->Ranges({kv::keys::kGlobalMin, kv::keys::kGlobalMin + '\0'});
 }
 
+// What the ranges are compared with.
+struct PlacementFacts {
+  kv::TablespaceRecords records;
+  kv::PlacementGoal first_range_goal;
+  kv::NodeLocations locations;
+
+  // Whether a statement about the tablespace has to wait until range 1 survives a region.
+  bool NeedsFirstRange(kv::TablespaceId id) const {
+    return first_range_goal.survive == kv::Survive::kRegion &&
+           kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion;
+  }
+};
+
+Task<kv::KvResult<PlacementFacts>> ReadPlacementFacts(kv::Db* db) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
+  CO_ASSIGN_OR_RETURN(kv::TablespaceRecords records, co_await kv::ReadTablespaceRecords(txn.get()));
+  CO_ASSIGN_OR_RETURN(const ClusterFormat format, co_await kv::ReadStoredFormat(txn.get()));
+  co_await txn->Rollback();
+  CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
+  kv::PlacementGoal of_first = kv::FirstRangeGoal(records, format);
+  co_return PlacementFacts{std::move(records), std::move(of_first),
+                           kv::NodeLocations(std::move(nodes))};
+}
+
 // What a statement about tablespace `id` waits for in range 1.
-std::optional<kv::PlacementViolation> FindViolationOfFirstRange(
-    const kv::NodeLocations& locations, const kv::TablespaceRecords& records, kv::TablespaceId id,
-    const kv::RangeInfo& range) {
+std::optional<kv::PlacementViolation> FindViolationOfFirstRange(const PlacementFacts& facts,
+                                                                kv::TablespaceId id,
+                                                                const kv::RangeInfo& range) {
   using Kind = kv::PlacementViolation::Kind;
-  kv::PlacementGoal goal = kv::FirstRangeGoal(records);
+  if (facts.first_range_goal.survive == kv::Survive::kRegion &&
+      range.goal.survive != kv::Survive::kRegion) {
+    return kv::PlacementViolation{.text = "it has not been given its placement yet"};
+  }
   // This also waits for the split of a range 1 that holds pg_default's tables.
-  goal = goal.Or(kv::EffectiveGoal(records, kv::kDefaultTablespace));
-  auto violation = FindViolationToAwait(locations, goal, range);
-  const bool needs_survival = kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion;
+  const kv::PlacementGoal goal =
+      facts.first_range_goal.Or(kv::EffectiveGoal(facts.records, kv::kDefaultTablespace));
+  auto violation = FindViolationToAwait(facts.locations, goal, range);
+  const bool needs_survival = facts.NeedsFirstRange(id);
   if (violation.has_value()) {
     const bool is_of_default =
         id != kv::kDefaultTablespace && violation->kind > Kind::kNotSurvivable;
     // Another tablespace may ask for more regions than are left.
-    const bool is_futile = violation->kind == Kind::kNotSurvivable && !needs_survival &&
-                           kv::WhyUnmeetable(range.goal, ActiveLocalities(locations.records()));
+    const bool is_futile =
+        violation->kind == Kind::kNotSurvivable && !needs_survival &&
+        kv::WhyUnmeetable(range.goal, ActiveLocalities(facts.locations.records()));
     if (!is_of_default && !is_futile) return violation;
   }
   // A voter that is leaving is listed as a learner, and still counts for the joint quorum.
@@ -112,6 +142,24 @@ Task<kv::KvResult<std::vector<kv::RangeInfo>>> RangesToSurvey(kv::Db* db, kv::Ta
 }
 
 struct PlacementSurvey {
+  // Counts a range that has the goal of tablespace `of`.
+  void AddOfTablespace(const PlacementFacts& facts, kv::TablespaceId of,
+                       const kv::RangeInfo& range) {
+    auto violation =
+        FindViolationToAwait(facts.locations, kv::EffectiveGoal(facts.records, of), range);
+    if (violation.has_value() && violation->kind > kv::PlacementViolation::Kind::kPending &&
+        FactorRulesOutGoal(facts.locations, range)) {
+      lasting = fmt::format("Range {}: {}.", range.id.value(), violation->text);
+      violation.reset();
+    }
+    Add(range, std::move(violation), kv::GoalWrittenAt(facts.records, of));
+  }
+  // Counts range 1 for a statement about tablespace `id`.
+  void AddFirst(const PlacementFacts& facts, kv::TablespaceId id, const kv::RangeInfo& range) {
+    Add(range, FindViolationOfFirstRange(facts, id, range),
+        kv::GoalWrittenAt(facts.records, kv::kDefaultTablespace));
+  }
+
   bool is_dropped = false;
   size_t ranges = 0;
   // One text for each range that is not placed, which changes with each step of the planner.
@@ -120,14 +168,32 @@ struct PlacementSurvey {
   std::optional<std::string> reason;
   // A violation that no move can end, because of a table's num_replicas.
   std::optional<std::string> lasting;
+
+ private:
+  void Add(const kv::RangeInfo& range, std::optional<kv::PlacementViolation> violation,
+           kv::Timestamp goal_written) {
+    ++ranges;
+    // An order with an earlier goal may still be on its way.
+    if (!violation.has_value() && !range.goal.regions.empty() && range.goal_as_of < goal_written) {
+      violation = kv::PlacementViolation{.text = "its regions are not confirmed yet"};
+    }
+    if (!violation.has_value()) return;
+    std::string state = fmt::format("{} {} {} {}", range.id.value(), violation->text,
+                                    range.non_voters.size(), range.learners.size());
+    for (const kv::NodeId node : range.replicas) state += fmt::format(" {}", node.value());
+    pending.push_back(std::move(state));
+    if (reason.has_value() && violation->kind >= worst_) return;
+    worst_ = violation->kind;
+    reason = fmt::format("Range {}: {}.", range.id.value(), violation->text);
+  }
+
+  kv::PlacementViolation::Kind worst_ = kv::PlacementViolation::Kind::kOutsideRegions;
 };
 
 Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id,
                                                  std::set<kv::TablespaceId> skipped) {
-  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
-  CO_ASSIGN_OR_RETURN(const kv::TablespaceRecords records,
-                      co_await kv::ReadTablespaceRecords(txn.get()));
-  co_await txn->Rollback();
+  CO_ASSIGN_OR_RETURN(const PlacementFacts facts, co_await ReadPlacementFacts(db));
+  const kv::TablespaceRecords& records = facts.records;
   for (const auto& [of, record] : records) {
     if (record.dropped) skipped.insert(of);
   }
@@ -135,45 +201,21 @@ Task<kv::KvResult<PlacementSurvey>> SurveyRanges(kv::Db* db, kv::TablespaceId id
   PlacementSurvey survey;
   survey.is_dropped = !of_all && (!records.contains(id) || records.at(id).dropped);
   if (survey.is_dropped) co_return survey;
-  CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
-  const kv::NodeLocations locations(std::move(nodes));
-  CO_ASSIGN_OR_RETURN(auto ranges, co_await RangesToSurvey(db, id, skipped));
-  // Range 1 may still hold the keys of a new tablespace, which then has to get its own range.
-  const size_t with_own_goal = of_all ? 0 : ranges.size();
-  if (!of_all && kv::EffectiveGoal(records, id).survive == kv::Survive::kRegion) {
-    CO_ASSIGN_OR_RETURN(const auto first, co_await ReadFirstRange(db));
-    ranges.insert(ranges.end(), first.begin(), first.end());
-  }
-  auto worst = kv::PlacementViolation::Kind::kOutsideRegions;
-  for (size_t i = 0; i < ranges.size(); ++i) {
-    const kv::RangeInfo& range = ranges[i];
-    const bool is_first = i >= with_own_goal && IsFirstRange(range);
-    const kv::TablespaceId of = of_all || is_first ? kv::keys::TablespaceOf(range.span.start) : id;
+  CO_ASSIGN_OR_RETURN(const auto ranges, co_await RangesToSurvey(db, id, skipped));
+  for (const kv::RangeInfo& range : ranges) {
+    const kv::TablespaceId of = of_all ? kv::keys::TablespaceOf(range.span.start) : id;
     if (skipped.contains(of) || kv::UnrecordedTablespaceOf(records, range.span).has_value())
       continue;
-    ++survey.ranges;
-    auto violation = is_first
-                         ? FindViolationOfFirstRange(locations, records, id, range)
-                         : FindViolationToAwait(locations, kv::EffectiveGoal(records, of), range);
-    if (!is_first && violation.has_value() &&
-        violation->kind > kv::PlacementViolation::Kind::kPending &&
-        FactorRulesOutGoal(locations, range)) {
-      survey.lasting = fmt::format("Range {}: {}.", range.id.value(), violation->text);
-      violation.reset();
+    // Range 1 may still hold the keys of a new tablespace, which then has to get its own range.
+    if (of_all && IsFirstRange(range)) {
+      survey.AddFirst(facts, id, range);
+    } else {
+      survey.AddOfTablespace(facts, of, range);
     }
-    // An order with an earlier goal may still be on its way.
-    if (!violation.has_value() && !range.goal.regions.empty() &&
-        range.goal_as_of < kv::GoalWrittenAt(records, of)) {
-      violation = kv::PlacementViolation{.text = "its regions are not confirmed yet"};
-    }
-    if (!violation.has_value()) continue;
-    std::string state = fmt::format("{} {} {} {}", range.id.value(), violation->text,
-                                    range.non_voters.size(), range.learners.size());
-    for (const kv::NodeId node : range.replicas) state += fmt::format(" {}", node.value());
-    survey.pending.push_back(std::move(state));
-    if (survey.reason.has_value() && violation->kind >= worst) continue;
-    worst = violation->kind;
-    survey.reason = fmt::format("Range {}: {}.", range.id.value(), violation->text);
+  }
+  if (!of_all && facts.NeedsFirstRange(id)) {
+    CO_ASSIGN_OR_RETURN(const auto first, co_await ReadFirstRange(db));
+    survey.AddFirst(facts, id, first.front());
   }
   co_return survey;
 }

@@ -17,7 +17,7 @@ Task<SqlResult<std::vector<std::string>>> AwaitLocalities(SchemaContext* context
 // Returns how a range of the tablespace differs from its present goal, or nullopt if none does.
 // A range whose num_replicas rules out the goal only has to be inside its regions.
 // The answer for pg_default covers all tablespaces, since they inherit its options. That for a
-// tablespace which has to survive a region covers range 1.
+// tablespace which has to survive a region covers range 1, from format 9 on.
 Task<SqlResult<std::optional<std::string>>> WhyNotPlaced(kv::Db* db, kv::TablespaceId id);
 
 // Waits until that is nullopt, and reports progress to the client. 57014; 55000 after

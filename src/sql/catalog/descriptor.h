@@ -13,12 +13,7 @@
 // code speaks of a column's *ordinal* it means the position in TableDescriptor::columns, and a full
 // row of a table has one value an ordinal, columns that are being added or dropped included.
 //
-// Encoding: base/bytes.h with a version byte in front. Version 1 has no identity columns and no
-// foreign keys, 2 no computed columns, and of indexes only plain ones over all rows, 3 no types
-// that users made, 4 no composite ones, 5 no exclusion constraints and no collations, 6 no
-// partitions, inverted indexes, deferrable keys, NULLS NOT DISTINCT, aggregates, defaults of view
-// columns, or domains inside other types. Each descriptor is written in the oldest version that can
-// express it, for the nodes of a cluster that is being updated.
+// Encoding: base/bytes.h with a version byte in front (descriptor_codec.cc).
 #pragma once
 
 #include <cstdint>
@@ -131,7 +126,7 @@ struct IndexDescriptor {
   DescriptorId inherited_from = 0;
   // WITH (m = 16). Only indexes of vectors keep theirs.
   std::vector<std::pair<std::string, std::string>> options = {};
-  // Not public yet, but its build has passed all rows (schema/index/surplus_entries.h). Format 8.
+  // Not public yet, but its build has passed all rows (schema/index/surplus_entries.h).
   bool filled = false;
   IndexMethodId method = IndexMethodId::kBtree;
 
@@ -278,7 +273,7 @@ struct TableDescriptor {
   bool streamed = false;
   // False after DISABLE TRIGGER ALL: changes of its rows neither check foreign keys nor cascade.
   bool enforces_foreign_keys = true;
-  // Holds its rows, indexes and statistics, or by default its new partitions. Format 8.
+  // Holds its rows, indexes and statistics, or by default its new partitions.
   kv::TablespaceId tablespace = kv::kDefaultTablespace;
   // Not stored: set in the copy of a partitioned table that statements use (WithPartitions).
   std::shared_ptr<const PartitionTree> tree;
@@ -311,6 +306,9 @@ struct TableDescriptor {
   friend bool operator==(const TableDescriptor&, const TableDescriptor&) = default;
 };
 
+// Removes the hidden columns and the constraints of indexes that the table no longer has.
+void DropUnusedComputed(TableDescriptor* table);
+
 // The value itself is in KV under keys::IndexPrefix(key_id(), value_id), see sequence_value.h.
 struct SequenceDescriptor {
   DescriptorId id = 0;
@@ -334,7 +332,7 @@ struct SequenceDescriptor {
   DescriptorId owner_table = 0;
   uint32_t owner_column = 0;
   bool identity = false;                                 // of the owner column
-  kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of its value. Format 8
+  kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of its value
 
   TableKeyId key_id() const { return KeyIdIn(tablespace, id); }
 
@@ -346,7 +344,7 @@ struct ViewDescriptor {
     std::string name;
     Type type;
     StoredSql default_expr = {};  // for INSERT and UPDATE through the view; empty: none
-    DescriptorId domain = 0;      // as in ColumnDescriptor, but only shown; needs cluster format 8
+    DescriptorId domain = 0;      // as in ColumnDescriptor, but only shown
     friend bool operator==(const Column&, const Column&) = default;
   };
   // WITH CHECK OPTION: what is written through the view must be in it; cascaded: and in those
@@ -401,7 +399,7 @@ struct TypeDescriptor {
   std::string not_null_name = {};  // as that of a column
   // Not stored: for a row type, the column of each field.
   std::vector<uint32_t> column_ids = {};
-  // The ids of the fields that a composite type has lost since format 8, in ascending order. Its
+  // The ids of the fields that a composite type is known to have lost, in ascending order. Its
   // fields have the other numbers from 1 on: see FieldIdAt.
   std::vector<uint32_t> dropped_field_ids = {};
 
@@ -599,8 +597,6 @@ bool IsQueryable(const Relation& relation);
 std::optional<Relation> RelationOf(Descriptor descriptor);
 
 std::string EncodeDescriptor(const Descriptor& descriptor);
-// Returns whether only nodes of cluster format 6 can read the descriptor.
-bool NeedsFormat6(const Descriptor& descriptor);
 // nullopt: damaged, or of a format version that this build does not know.
 std::optional<Descriptor> DecodeDescriptor(std::string_view bytes);
 

@@ -1,23 +1,17 @@
-// Descriptors as bytes. What is added comes last in its part, under a new version of the format;
-// the readers of older ones leave it out.
-//
-// While a cluster is updated node by node, older nodes read what newer ones write. So a descriptor
-// is written in the oldest version that holds all of it, and only those tables are closed to older
-// nodes that use what these do not have.
-#include <algorithm>
-
+// Descriptors as bytes, in version 7. Older versions are converted before they are read
+// (upgrade/old_descriptors.h).
 #include "base/check.h"
 #include "sql/catalog/definition_codec.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/descriptor_codec_v7.h"
 #include "sql/catalog/descriptor_head.h"
-#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/option_codec.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/upgrade/old_descriptors.h"
+#include "sql/catalog/upgrade/old_spellings.h"
 #include "sql/catalog/view_domains_codec.h"
-#include "sql/types/range/own_ranges.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -27,8 +21,7 @@ constexpr uint8_t kVirtualColumn = 2;
 constexpr uint8_t kFilledIndex = 2;  // in place of IndexDescriptor::primary
 
 // The first byte of every descriptor: the version of the format, then the kind.
-constexpr uint8_t kNewestVersion = 7;
-constexpr uint8_t kOldestVersion = 1;
+constexpr uint8_t kDescriptorVersion = 7;
 enum class DescriptorKind : uint8_t {
   kDatabase = 0,
   kSchema = 1,
@@ -38,25 +31,6 @@ enum class DescriptorKind : uint8_t {
   kType = 5,
   kRoutine = 6,
 };
-
-// The first version with descriptors of that kind.
-uint8_t FirstVersionOf(DescriptorKind kind) {
-  switch (kind) {
-    case DescriptorKind::kDatabase:
-    case DescriptorKind::kSchema:
-    case DescriptorKind::kTable:
-      return 1;
-    case DescriptorKind::kSequence:
-      return 2;
-    case DescriptorKind::kView:
-      return 3;
-    case DescriptorKind::kType:
-      return 4;
-    case DescriptorKind::kRoutine:
-      return 5;
-  }
-  return kNewestVersion + 1;
-}
 
 DescriptorKind KindOfDescriptor(const Descriptor& descriptor) {
   using enum DescriptorKind;
@@ -83,7 +57,7 @@ void WriteHead(RecordWriter& w, const D& d) {
   w.Varint(d.version);
 }
 
-void WriteColumn(RecordWriter& w, uint8_t version, const ColumnDescriptor& c) {
+void WriteColumn(RecordWriter& w, const ColumnDescriptor& c) {
   w.Varint(c.id);
   w.String(c.name);
   WriteType(w, c.type);
@@ -91,17 +65,15 @@ void WriteColumn(RecordWriter& w, uint8_t version, const ColumnDescriptor& c) {
   w.Bool(c.hidden);
   w.String(c.default_expr.bytes());
   w.U8(static_cast<uint8_t>(c.state));
-  if (version < 2) return;
   w.U8(static_cast<uint8_t>(c.identity));
   w.Varint(c.identity_sequence);
-  if (version >= 3) w.U8(!c.computed ? 0 : c.is_virtual ? kVirtualColumn : 1);
-  if (version >= 4) w.Varint(c.domain);
-  if (version < 6) return;
+  w.U8(!c.computed ? 0 : c.is_virtual ? kVirtualColumn : 1);
+  w.Varint(c.domain);
   w.Varint(c.collation);
   w.String(c.collation_version);
 }
 
-void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) {
+void WriteIndex(RecordWriter& w, const IndexDescriptor& index) {
   w.Varint(index.id);
   w.Varint(index.oid);
   w.String(index.name);
@@ -112,15 +84,12 @@ void WriteIndex(RecordWriter& w, uint8_t version, const IndexDescriptor& index) 
   for (const IndexColumn& c : index.columns) {
     w.Varint(c.column_id);
     w.Bool(c.descending);
-    if (version < 3) continue;
     w.Bool(c.nulls_moved);
     w.String(PackOperatorClass(index, c));
   }
-  if (version >= 2) w.Bool(index.hidden);
-  if (version < 3) return;
+  w.Bool(index.hidden);
   w.Ids(index.included);
   w.Varint(index.predicate_column);
-  if (version < 7) return;
   w.Bool(index.inverted);
   w.Bool(index.nulls_not_distinct);
   w.Varint(index.inherited_from);
@@ -136,7 +105,7 @@ void WriteQuery(RecordWriter& w, const StoredQuery& query) {
   }
 }
 
-void WriteConstraint(RecordWriter& w, uint8_t version, const ConstraintDescriptor& c) {
+void WriteConstraint(RecordWriter& w, const ConstraintDescriptor& c) {
   w.Varint(c.oid);
   w.U8(static_cast<uint8_t>(c.kind));
   w.String(c.name);
@@ -148,19 +117,16 @@ void WriteConstraint(RecordWriter& w, uint8_t version, const ConstraintDescripto
   w.U8(static_cast<uint8_t>(c.on_delete));
   w.U8(static_cast<uint8_t>(c.on_update));
   w.Bool(c.validated);
-  if (version < 2) return;
   w.Ids(c.on_delete_columns);
   w.Bool(c.match_full);
   w.Bool(c.deferrable);
   w.Bool(c.initially_deferred);
-  if (version < 6) return;
   w.Varint(c.operators.size());
   for (const std::string& name : c.operators) w.String(name);
-  if (version >= 7) w.Varint(c.inherited_from);
+  w.Varint(c.inherited_from);
 }
 
-void WriteTriggers(RecordWriter& w, uint8_t version,
-                   const std::vector<TriggerDescriptor>& triggers) {
+void WriteTriggers(RecordWriter& w, const std::vector<TriggerDescriptor>& triggers) {
   w.Varint(triggers.size());
   for (const TriggerDescriptor& t : triggers) {
     w.Varint(t.oid);
@@ -179,31 +145,30 @@ void WriteTriggers(RecordWriter& w, uint8_t version,
     w.String(t.old_table);
     w.String(t.new_table);
     w.U8(static_cast<uint8_t>(t.enabled));
-    if (version >= 7) w.Varint(t.inherited_from);
+    w.Varint(t.inherited_from);
   }
 }
 
-void WriteTable(RecordWriter& w, uint8_t version, const TableDescriptor& t) {
+void WriteTable(RecordWriter& w, const TableDescriptor& t) {
   CHECK(!t.is_virtual);
   WriteHead(w, t);
   w.Varint(t.next_column_id);
   w.Varint(t.next_index_id);
   w.Varint(t.columns.size());
-  for (const ColumnDescriptor& c : t.columns) WriteColumn(w, version, c);
+  for (const ColumnDescriptor& c : t.columns) WriteColumn(w, c);
   w.Varint(t.indexes.size());
-  for (const IndexDescriptor& i : t.indexes) WriteIndex(w, version, i);
+  for (const IndexDescriptor& i : t.indexes) WriteIndex(w, i);
   w.Varint(t.constraints.size());
-  for (const ConstraintDescriptor& c : t.constraints) WriteConstraint(w, version, c);
+  for (const ConstraintDescriptor& c : t.constraints) WriteConstraint(w, c);
   WriteOptions(w, PackTableOptions(t));
-  if (version >= 2) w.Ids(t.referencing_tables);
-  if (version < 3) return;
+  w.Ids(t.referencing_tables);
   WriteQuery(w, t.query);
   w.Bool(t.populated);
-  if (version >= 5) WriteTriggers(w, version, t.triggers);
-  if (version >= 7) WriteTableAdditions(w, t);
+  WriteTriggers(w, t.triggers);
+  WriteTableAdditions(w, t);
 }
 
-void WriteSequence(RecordWriter& w, uint8_t version, const SequenceDescriptor& s) {
+void WriteSequence(RecordWriter& w, const SequenceDescriptor& s) {
   WriteHead(w, s);
   w.Varint(static_cast<uint32_t>(s.type));
   for (const int64_t v : {s.start, s.increment, s.min, s.max, s.cache}) w.SignedVarint(v);
@@ -213,25 +178,25 @@ void WriteSequence(RecordWriter& w, uint8_t version, const SequenceDescriptor& s
   w.Varint(s.owner_table);
   w.Varint(s.owner_column);
   w.Bool(s.identity);
-  if (version >= 7 && s.tablespace != kv::kDefaultTablespace) w.Varint(s.tablespace);
+  if (s.tablespace != kv::kDefaultTablespace) w.Varint(s.tablespace);
 }
 
-void WriteView(RecordWriter& w, uint8_t version, const ViewDescriptor& v) {
+void WriteView(RecordWriter& w, const ViewDescriptor& v) {
   WriteHead(w, v);
   w.Varint(v.columns.size());
   for (const ViewDescriptor::Column& c : v.columns) {
     w.String(c.name);
     WriteType(w, c.type);
-    if (version >= 7) w.String(c.default_expr.bytes());
+    w.String(c.default_expr.bytes());
   }
   WriteQuery(w, v.query);
   w.U8(static_cast<uint8_t>(v.check));
   w.Bool(v.updatable);
-  if (version >= 5) WriteTriggers(w, version, v.triggers);
-  if (version >= 7) WriteViewDomains(w, v);
+  WriteTriggers(w, v.triggers);
+  WriteViewDomains(w, v);
 }
 
-void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& all) {
+void WriteRoutines(RecordWriter& w, const RoutineDescriptor& all) {
   WriteHead(w, all);
   w.Varint(all.routines.size());
   for (const Routine& r : all.routines) {
@@ -261,12 +226,12 @@ void WriteRoutines(RecordWriter& w, uint8_t version, const RoutineDescriptor& al
       w.String(value);
     }
     w.String(r.has_standard_body() ? r.body.bytes() : r.source);
-    if (version >= 7) WriteAggregate(w, r.aggregate);
+    WriteAggregate(w, r.aggregate);
   }
 }
 
 // Types and collations share one record, which has the fields of both.
-void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t,
+void WriteOwnType(RecordWriter& w, const TypeDescriptor& t,
                   const CollationDescriptor& collation = {}) {
   WriteHead(w, t);
   w.Varint(t.labels.size());
@@ -284,37 +249,29 @@ void WriteOwnType(RecordWriter& w, uint8_t version, const TypeDescriptor& t,
     w.String(check.expr.bytes());
     w.Bool(check.validated);
   }
-  if (version < 5) return;
   w.Bool(t.composite);
   w.Varint(t.fields.size());
   for (const TypeField& field : t.fields) {
     w.String(field.name);
     WriteType(w, field.type);
-    if (version >= 7) w.Varint(field.domain);
+    w.Varint(field.domain);
   }
-  if (version < 6) return;
   w.U8(static_cast<uint8_t>(collation.provider));
   w.String(collation.locale);
   w.Bool(collation.deterministic);
   w.String(collation.rules_version);
-  if (version >= 7) WriteTypeAdditions(w, t);
+  WriteTypeAdditions(w, t);
 }
 
 // Reads what the writers above wrote.
 class Reader : public RecordReader {
  public:
   using RecordReader::RecordReader;
-  // The version of the format that follows. `exact`: without what only older writers put into it.
-  void set_version(uint8_t version, bool exact) {
-    version_ = version;
-    exact_ = exact;
-  }
 
   Type ReadType() {
     Type type;
     type.id = TypeId{Id()};
     type.typmod = static_cast<int32_t>(Signed());
-    Require(version_ >= FirstVersionWithType(type.id) || (!exact_ && WasWrittenEarly(type.id)));
     return type;
   }
   template <typename D>
@@ -344,16 +301,14 @@ class Reader : public RecordReader {
     const StoredSql written = StoredSql::Expression(String());
     c.default_expr = written.WithBpcharCasts();
     c.state = State();
-    if (version_ < 2) return c;
     c.identity = static_cast<char>(U8());
     c.identity_sequence = Id();
-    const uint8_t generated = version_ >= 3 ? U8() : 0;
+    const uint8_t generated = U8();
     c.computed = generated != 0;
     // Stored rows and keys were computed by the text as it is. CHECK reports the difference.
     if (c.computed) c.default_expr = written;
     c.is_virtual = generated == kVirtualColumn;
-    if (version_ >= 4) c.domain = Id();
-    if (version_ < 6) return c;
+    c.domain = Id();
     c.collation = Id();
     c.collation_version = String();
     return c;
@@ -372,16 +327,13 @@ class Reader : public RecordReader {
       IndexColumn c;
       c.column_id = Id();
       c.descending = Bool();
-      if (version_ < 3) return c;
       c.nulls_moved = Bool();
       UnpackOperatorClass(String(), &index.method, &c);
       return c;
     });
-    if (version_ >= 2) index.hidden = Bool();
-    if (version_ < 3) return index;
+    index.hidden = Bool();
     index.included = Ids();
     index.predicate_column = Id();
-    if (version_ < 7) return index;
     index.inverted = Bool();
     index.nulls_not_distinct = Bool();
     index.inherited_from = Id();
@@ -393,7 +345,7 @@ class Reader : public RecordReader {
     c.oid = Id();
     const uint8_t kind = U8();
     using Kind = ConstraintDescriptor::Kind;
-    Require(kind <= static_cast<uint8_t>(version_ < 6 ? Kind::kForeignKey : Kind::kExclusion));
+    Require(kind <= static_cast<uint8_t>(Kind::kExclusion));
     c.kind = static_cast<ConstraintDescriptor::Kind>(ok() ? kind : 0);
     c.name = String();
     c.column_ids = Ids();
@@ -404,13 +356,12 @@ class Reader : public RecordReader {
     c.on_delete = static_cast<char>(U8());
     c.on_update = static_cast<char>(U8());
     c.validated = Bool();
-    if (version_ < 2) return c;
     c.on_delete_columns = Ids();
     c.match_full = Bool();
     c.deferrable = Bool();
     c.initially_deferred = Bool();
-    if (version_ >= 6) c.operators = List([&] { return String(); });
-    if (version_ >= 7) c.inherited_from = Id();
+    c.operators = List([&] { return String(); });
+    c.inherited_from = Id();
     return c;
   }
   TableDescriptor Table() {
@@ -422,14 +373,11 @@ class Reader : public RecordReader {
     t.indexes = List([&] { return Index(); });
     t.constraints = List([&] { return Constraint(); });
     UnpackTableOptions(ReadOptions(*this), &t);
-    if (version_ >= 2) t.referencing_tables = Ids();
-    if (version_ >= 3) {
-      t.query = Query();
-      t.populated = Bool();
-    }
-    if (version_ >= 5) t.triggers = Triggers();
-    if (version_ >= 7) ReadTableAdditions(*this, &t);
-    Require(version_ >= 7 || !UsesNewMeanings(t));
+    t.referencing_tables = Ids();
+    t.query = Query();
+    t.populated = Bool();
+    t.triggers = Triggers();
+    ReadTableAdditions(*this, &t);
     Require(!t.indexes.empty() && t.indexes[0].primary);
     return t;
   }
@@ -447,16 +395,15 @@ class Reader : public RecordReader {
     ReadHead(&v);
     v.columns = List([&] {
       std::string name = String();
-      return ViewDescriptor::Column{std::move(name), ReadType(),
-                                    version_ >= 7 ? Expression() : StoredSql()};
+      return ViewDescriptor::Column{std::move(name), ReadType(), Expression()};
     });
     v.query = Query();
     const uint8_t check = U8();
     Require(check <= static_cast<uint8_t>(ViewDescriptor::Check::kCascaded));
     v.check = static_cast<ViewDescriptor::Check>(ok() ? check : 0);
     v.updatable = Bool();
-    if (version_ >= 5) v.triggers = Triggers();
-    if (version_ >= 7) ReadViewDomains(*this, &v);
+    v.triggers = Triggers();
+    ReadViewDomains(*this, &v);
     return v;
   }
   std::vector<TriggerDescriptor> Triggers() {
@@ -477,7 +424,7 @@ class Reader : public RecordReader {
       t.old_table = String();
       t.new_table = String();
       t.enabled = static_cast<char>(U8());
-      if (version_ >= 7) t.inherited_from = Id();
+      t.inherited_from = Id();
       return t;
     });
   }
@@ -487,7 +434,7 @@ class Reader : public RecordReader {
     all.routines = List([&] { return OneRoutine(); });
     if (all.name == RoutineKey(RoutineName(all))) return all;
     std::optional<DefinitionDescriptor> definitions = UnpackDefinitions(all);
-    Require(version_ >= 7 && definitions.has_value());
+    Require(definitions.has_value());
     return std::move(definitions).value_or(DefinitionDescriptor());
   }
   Routine OneRoutine() {
@@ -516,18 +463,16 @@ class Reader : public RecordReader {
     r.rows = String();
     r.settings = List([&] {
       std::string name = String();
-      return UnpackRoutineSetting(std::move(name), String());
+      return UpgradeRoutineSetting(std::move(name), String());
     });
     r.source = String();
     if (is_standard) r.body = StoredSql::Body(std::exchange(r.source, {}));
-    if (version_ >= 7) r.aggregate = ReadAggregate(*this);
-    Require(version_ >= 7 || !UsesNewMeanings(r));
+    r.aggregate = ReadAggregate(*this);
     return r;
   }
   Descriptor TypeOrCollation() {
     TypeDescriptor t;
     ReadHead(&t);
-    Require(version_ >= 7 || !IsOwnRangeId(t.id));
     t.labels = List([&] {
       std::string text = String();
       return EnumLabel{std::move(text), String()};
@@ -543,20 +488,17 @@ class Reader : public RecordReader {
       check.validated = Bool();
       return check;
     });
-    if (version_ < 5) return t;
     t.composite = Bool();
     t.fields = List([&] {
       std::string name = String();
-      return TypeField{std::move(name), ReadType(), version_ >= 7 ? Id() : 0};
+      return TypeField{std::move(name), ReadType(), Id()};
     });
-    // Composite types in version 6 are on disks without what collations added to it.
-    if (version_ < 6 || AtEnd()) return t;
     auto collation = WithHeadOf<CollationDescriptor>(t);
     collation.provider = static_cast<char>(U8());
     collation.locale = String();
     collation.deterministic = Bool();
     collation.rules_version = String();
-    if (version_ >= 7) ReadTypeAdditions(*this, &t);
+    ReadTypeAdditions(*this, &t);
     if (collation.provider == 0) return t;
     collation.rules = CollationOf(t.base.id);
     return collation;
@@ -572,59 +514,17 @@ class Reader : public RecordReader {
     s.owner_table = Id();
     s.owner_column = Id();
     s.identity = Bool();
-    if (version_ >= 7 && !AtEnd()) s.tablespace = Id();
+    if (!AtEnd()) s.tablespace = Id();
     Require(s.increment != 0 && s.min <= s.max && s.cache > 0);
     return s;
   }
-
- private:
-  uint8_t version_ = kNewestVersion;
-  bool exact_ = false;
 };
 
-std::string Encode(uint8_t version, const Descriptor& descriptor) {
-  RecordWriter w;
-  w.U8(version);
-  w.U8(static_cast<uint8_t>(KindOfDescriptor(descriptor)));
-  if (const auto* database = std::get_if<DatabaseDescriptor>(&descriptor)) {
-    w.Varint(database->id);
-    w.String(database->name);
-    w.Varint(database->owner);
-    const bool has_tablespace = database->tablespace != kv::kDefaultTablespace;
-    if (const uint8_t flags = PackFlags(*database); flags != 0 || has_tablespace) w.U8(flags);
-    if (has_tablespace) w.Varint(database->tablespace);
-  } else if (const auto* schema = std::get_if<SchemaDescriptor>(&descriptor)) {
-    w.Varint(schema->id);
-    w.Varint(schema->database_id);
-    w.String(schema->name);
-    w.Varint(schema->owner);
-  } else if (const auto* table = std::get_if<TableDescriptor>(&descriptor)) {
-    WriteTable(w, version, *table);
-  } else if (const auto* sequence = std::get_if<SequenceDescriptor>(&descriptor)) {
-    WriteSequence(w, version, *sequence);
-  } else if (const auto* view = std::get_if<ViewDescriptor>(&descriptor)) {
-    WriteView(w, version, *view);
-  } else if (const auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {
-    WriteRoutines(w, version, *routines);
-  } else if (const auto* definitions = std::get_if<DefinitionDescriptor>(&descriptor)) {
-    WriteRoutines(w, version, PackDefinitions(*definitions));
-  } else if (const auto* collation = std::get_if<CollationDescriptor>(&descriptor)) {
-    auto type = WithHeadOf<TypeDescriptor>(*collation);
-    type.base = Type{WithCollation(TypeId::kText, collation->rules)};
-    WriteOwnType(w, version, type, *collation);
-  } else {
-    WriteOwnType(w, version, std::get<TypeDescriptor>(descriptor));
-  }
-  return w.Take();
-}
-
-std::optional<Descriptor> Decode(std::string_view bytes, bool exact) {
+std::optional<Descriptor> DecodeCurrentVersion(std::string_view bytes) {
   Reader r(bytes);
-  const uint8_t version = r.U8();
-  if (version < kOldestVersion || version > kNewestVersion) return std::nullopt;
-  r.set_version(version, exact);
+  r.Require(r.U8() == kDescriptorVersion);
   const auto kind = static_cast<DescriptorKind>(r.U8());
-  if (version < FirstVersionOf(kind)) return std::nullopt;
+  if (kind > DescriptorKind::kRoutine) return std::nullopt;
   Descriptor out;
   switch (kind) {
     case DescriptorKind::kDatabase: {
@@ -669,21 +569,45 @@ std::optional<Descriptor> Decode(std::string_view bytes, bool exact) {
 }  // namespace
 
 std::string EncodeDescriptor(const Descriptor& descriptor) {
-  // Whether an older version holds it all, its reader knows.
-  for (uint8_t version = FirstVersionOf(KindOfDescriptor(descriptor)); version < kNewestVersion;
-       ++version) {
-    std::string bytes = Encode(version, descriptor);
-    if (Decode(bytes, /*exact=*/true) == descriptor) return bytes;
+  RecordWriter w;
+  w.U8(kDescriptorVersion);
+  w.U8(static_cast<uint8_t>(KindOfDescriptor(descriptor)));
+  if (const auto* database = std::get_if<DatabaseDescriptor>(&descriptor)) {
+    w.Varint(database->id);
+    w.String(database->name);
+    w.Varint(database->owner);
+    const bool has_tablespace = database->tablespace != kv::kDefaultTablespace;
+    if (const uint8_t flags = PackFlags(*database); flags != 0 || has_tablespace) w.U8(flags);
+    if (has_tablespace) w.Varint(database->tablespace);
+  } else if (const auto* schema = std::get_if<SchemaDescriptor>(&descriptor)) {
+    w.Varint(schema->id);
+    w.Varint(schema->database_id);
+    w.String(schema->name);
+    w.Varint(schema->owner);
+  } else if (const auto* table = std::get_if<TableDescriptor>(&descriptor)) {
+    WriteTable(w, *table);
+  } else if (const auto* sequence = std::get_if<SequenceDescriptor>(&descriptor)) {
+    WriteSequence(w, *sequence);
+  } else if (const auto* view = std::get_if<ViewDescriptor>(&descriptor)) {
+    WriteView(w, *view);
+  } else if (const auto* routines = std::get_if<RoutineDescriptor>(&descriptor)) {
+    WriteRoutines(w, *routines);
+  } else if (const auto* definitions = std::get_if<DefinitionDescriptor>(&descriptor)) {
+    WriteRoutines(w, PackDefinitions(*definitions));
+  } else if (const auto* collation = std::get_if<CollationDescriptor>(&descriptor)) {
+    auto type = WithHeadOf<TypeDescriptor>(*collation);
+    type.base = Type{WithCollation(TypeId::kText, collation->rules)};
+    WriteOwnType(w, type, *collation);
+  } else {
+    WriteOwnType(w, std::get<TypeDescriptor>(descriptor));
   }
-  return Encode(kNewestVersion, descriptor);
-}
-
-bool NeedsFormat6(const Descriptor& descriptor) {
-  return EncodeDescriptor(descriptor)[0] >= 7;
+  return w.Take();
 }
 
 std::optional<Descriptor> DecodeDescriptor(std::string_view bytes) {
-  return Decode(bytes, /*exact=*/false);
+  if (bytes.starts_with(static_cast<char>(kDescriptorVersion))) return DecodeCurrentVersion(bytes);
+  const std::optional<std::string> upgraded = UpgradeDescriptor(bytes);
+  return upgraded.has_value() ? DecodeCurrentVersion(*upgraded) : std::nullopt;
 }
 
 }  // namespace steno::sql

@@ -1,10 +1,13 @@
-// Objects and fields that are stored inside others keep the bytes that releases wrote.
+// What releases wrote keeps its meaning, also objects and fields that are stored inside others.
 #include <gtest/gtest.h>
 
 #include <sstream>
 
 #include "absl/strings/escaping.h"
+#include "base/checksum.h"
+#include "fmt/format.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/upgrade/old_descriptors.h"
 #include "sql/search/words.h"
 #include "sql/types/cast.h"
 #include "testing/datadriven.h"
@@ -19,13 +22,18 @@ class ReencodeRunner final : public datadriven::Runner {
   std::string Run(const datadriven::Command& command) override {
     if (command.name != "reencode") return command.Unknown();
     std::istringstream lines(command.input);
-    int unchanged = 0;
-    for (std::string hex; std::getline(lines, hex); ++unchanged) {
-      const auto decoded = DecodeDescriptor(absl::HexStringToBytes(hex));
+    std::string all;
+    int count = 0;
+    for (std::string hex; std::getline(lines, hex); ++count) {
+      const std::string stored = absl::HexStringToBytes(hex);
+      const auto decoded = DecodeDescriptor(stored);
       if (!decoded.has_value()) return "cannot decode " + hex + "\n";
-      EXPECT_EQ(absl::BytesToHexString(EncodeDescriptor(*decoded)), hex);
+      const std::string bytes = EncodeDescriptor(*decoded);
+      EXPECT_EQ(absl::BytesToHexString(bytes),
+                absl::BytesToHexString(UpgradeDescriptor(stored).value_or(stored)));
+      all += bytes;
     }
-    return std::to_string(unchanged) + " unchanged\n";
+    return fmt::format("{} descriptors, checksum {:x}\n", count, Checksum(all));
   }
 };
 
@@ -100,13 +108,12 @@ TEST(DescriptorCodec, CollationHasTheRecordOfAType) {
                                       .provider = 'c',
                                       .locale = "C.utf8"};
   EXPECT_EQ(absl::BytesToHexString(EncodeDescriptor(collation)),
-            "060590800198110502fe630a0100190100000000006306432e757466380100");
+            "070590800198110502fe630a0100190100000000006306432e75746638010000");
   EXPECT_TRUE(DecodeRecordAs<CollationDescriptor>(collation) == collation);
 }
 
 TEST(DescriptorCodec, FieldsInOptionsAndOperatorClasses) {
   TableDescriptor record;
-  record.truncations = 1;  // so that both forms are written in the same version
   record.options = {
       {"\xffstreamed", ""}, {"fillfactor", "70"}, {"foreign_key_triggers", "disabled"}, {"a", "b"}};
   record.indexes.resize(2);

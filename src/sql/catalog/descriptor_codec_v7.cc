@@ -2,19 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/catalog/objects/builtin_domains.h"
-#include "sql/catalog/objects/domain_arrays.h"
-#include "sql/catalog/rows/index_method.h"
-#include "sql/types/added_types.h"
-#include "sql/types/bit_string.h"
-#include "sql/types/hstore.h"
-#include "sql/types/lsn.h"
-#include "sql/types/network/mac_address.h"
-#include "sql/types/network/network.h"
-#include "sql/types/range/multirange.h"
 #include "sql/types/range/own_ranges.h"
-#include "sql/types/text/citext.h"
-#include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 
@@ -103,12 +91,10 @@ void WriteTableAdditions(RecordWriter& w, const TableDescriptor& table) {
   WriteReplication(w, table);
   const auto is_named = [](const ColumnDescriptor& c) { return !c.not_null_name.empty(); };
   const bool has_tablespace = table.tablespace != kv::kDefaultTablespace;
-  // Release 0.3 expects the end here.
   if (!has_tablespace && table.of_type == 0 && std::ranges::none_of(table.columns, is_named))
     return;
   w.Varint(table.of_type);
   for (const ColumnDescriptor& column : table.columns) w.String(column.not_null_name);
-  // Release 0.4 expects it here, and so refuses a table whose rows it would not find.
   if (has_tablespace) w.Varint(table.tablespace);
 }
 
@@ -138,43 +124,6 @@ std::vector<std::pair<std::string, std::string>> ReadOptions(RecordReader& r) {
   });
 }
 
-bool UsesNewMeanings(const TableDescriptor& table) {
-  const auto is_jsonb = [&](const IndexColumn& part) {
-    const int ordinal = table.OrdinalOf(part.column_id);
-    const TypeId type =
-        ordinal < 0 ? TypeId::kInvalid : table.columns[static_cast<size_t>(ordinal)].type.id;
-    return type == TypeId::kJsonb || type == TypeId::kJsonbArray;
-  };
-  const auto has_jsonb_key = [&](const IndexDescriptor& index) {
-    return MethodOf(index).name != "gin" && std::ranges::any_of(index.columns, is_jsonb);
-  };
-  const auto is_new_deferrable = [](const ConstraintDescriptor& constraint) {
-    return constraint.deferrable && constraint.index_id != 0;
-  };
-  return std::ranges::any_of(table.indexes, has_jsonb_key) ||
-         std::ranges::any_of(table.columns, IsDomainArray, &ColumnDescriptor::domain) ||
-         std::ranges::any_of(table.columns, IsBuiltinDomain, &ColumnDescriptor::domain) ||
-         std::ranges::any_of(table.constraints, is_new_deferrable) ||
-         std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
-           return trigger.truncates || (trigger.function != 0 && trigger.function < kFirstUserId);
-         });
-}
-
-bool UsesNewMeanings(const Routine& routine) {
-  const auto is_new_domain = [](Type type, DescriptorId of) {
-    return type.id != TypeId::kRecord && (IsDomainArray(of) || IsBuiltinDomain(of));
-  };
-  return is_new_domain(routine.result, routine.result_row_of) ||
-         std::ranges::any_of(routine.parameters, [&](const Routine::Parameter& parameter) {
-           return is_new_domain(parameter.type, parameter.row_of);
-         });
-}
-
-bool IsTypeOfVersion7(TypeId type) {
-  return IsMacAddress(type) || IsBitString(type) || type == kLsnType || type == kHstoreType ||
-         FormatThatAdded(type) >= ClusterFormat::kBoundRoutines;
-}
-
 void WriteTypeAdditions(RecordWriter& w, const TypeDescriptor& type) {
   w.Varint(type.base_domain);
   if (!type.not_null_name.empty()) w.String(type.not_null_name);
@@ -191,22 +140,6 @@ void ReadTypeAdditions(RecordReader& r, TypeDescriptor* type) {
   if (!IsOwnRangeId(type->id)) return;
   type->subtype_diff = StoredSql::Name(r.String());
   type->range_collation = r.Id();
-}
-
-bool WasWrittenEarly(TypeId id) {
-  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
-  return IsNetwork(element) || (IsRange(element) && !IsOwnType(id));
-}
-
-uint8_t FirstVersionWithType(TypeId id) {
-  if (IsOwnRangeId(id)) return 7;
-  if (IsOwnType(id)) return IsComposite(id) || IsComposite(ElementOf(id)) ? 5 : 4;
-  const TypeId element = IsTrueArray(id) ? ElementOf(id) : id;
-  if (IsTypeOfVersion7(element)) return 7;
-  if (IsCollated(id) || IsOfTextSearch(id) || IsCitext(id)) return 6;
-  if (IsMultirange(element)) return 6;
-  if (WasWrittenEarly(id)) return 5;
-  return id == TypeId::kJsonPath || id == TypeId::kJsonPathArray ? 3 : 1;
 }
 
 }  // namespace steno::sql

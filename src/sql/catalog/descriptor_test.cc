@@ -2,12 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include <functional>
-
 #include "base/rng.h"
 #include "fmt/format.h"
-#include "sql/types/network/network.h"
-#include "sql/types/text/citext.h"
 
 namespace steno::sql {
 namespace {
@@ -172,90 +168,48 @@ TEST(Descriptor, ReadsVersion2) {
   EXPECT_TRUE(*table == Descriptor(SampleTable()));
 }
 
-// These bytes are on disks, and nodes that know version 1 alone read them: a change here is a
-// change of the format.
+constexpr char kTableOfVersion1[] =
+    "010280800198110501740a0305030301016117010100000003016293081c0000092778273a3a7465"
+    "7874010405726f776964140100010000020181800106745f706b6579010100010100028280010374"
+    "5f620000020203010100028680010006745f706b65790101010000006161018780010207745f6368"
+    "65636b02010300072861203e2030290000616100010a66696c6c666163746f7203313030";
+
+TEST(Descriptor, ReadsVersion1) {
+  EXPECT_TRUE(DecodeDescriptor(Bytes(kTableOfVersion1)) == Descriptor(SampleTable()));
+}
+
+// These bytes are on disks, and release 0.5 reads them: a change here is a change of the format.
 TEST(Descriptor, GoldenBytes) {
   EXPECT_EQ(Hex(EncodeDescriptor(DatabaseDescriptor{5, "defaultdb", kRootRoleId})),
-            "0100050964656661756c7464620a");
+            "0700050964656661756c7464620a");
   EXPECT_EQ(Hex(EncodeDescriptor(SchemaDescriptor{2200, 5, "public", kRootRoleId})),
-            "010198110506"
+            "070198110506"
             "7075626c6963"
             "0a");
-  EXPECT_EQ(Hex(EncodeDescriptor(SampleTable())),
-            "010280800198110501740a0305030301016117010100000003016293081c0000092778273a3a7465"
-            "7874010405726f776964140100010000020181800106745f706b6579010100010100028280010374"
-            "5f620000020203010100028680010006745f706b65790101010000006161018780010207745f6368"
-            "65636b02010300072861203e2030290000616100010a66696c6c666163746f7203313030");
   EXPECT_EQ(Hex(EncodeNamespaceEntry({NamespaceEntry::Kind::kIndex, 16384, 16385})),
             "0103808001818001");
 }
 
-// Nodes that know older versions alone go on reading what uses nothing newer.
-TEST(Descriptor, IsWrittenInTheOldestVersionThatHoldsItAll) {
-  const auto version_with = [](const std::function<void(TableDescriptor&)>& change) {
-    TableDescriptor table = SampleTable();
-    change(table);
-    const std::string bytes = EncodeDescriptor(table);
-    EXPECT_TRUE(DecodeDescriptor(bytes) == Descriptor(table));
-    return int{bytes[0]};
-  };
-  using Table = TableDescriptor;
-  EXPECT_EQ(version_with([](Table&) {}), 1);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[0].identity = 'a'; }), 2);
-  EXPECT_EQ(version_with([](Table& t) { t.indexes[1].hidden = true; }), 2);
-  EXPECT_EQ(version_with([](Table& t) { t.constraints[0].match_full = true; }), 2);
-  EXPECT_EQ(version_with([](Table& t) { t.constraints[0].deferrable = true; }), 7);
-  EXPECT_EQ(version_with([](Table& t) { t.indexes[1].inverted = true; }), 7);
-  EXPECT_EQ(version_with([](Table& t) { t.partition_of = 16400; }), 7);
-  EXPECT_EQ(version_with([](Table& t) { t.referencing_tables = {t.id}; }), 2);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].computed = true; }), 3);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{TypeId::kJsonPath}; }), 3);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{TypeId{16404}}; }), 4);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].domain = 16404; }), 4);
-  EXPECT_EQ(version_with([](Table& t) { t.indexes[1].predicate_column = 3; }), 3);
-  EXPECT_EQ(version_with([](Table& t) { t.indexes[1].included = {3}; }), 3);
-  EXPECT_EQ(version_with([](Table& t) { t.query.text = StoredSql::Query("SELECT 1"); }), 3);
-  EXPECT_EQ(version_with([](Table& t) { t.triggers = {SampleTrigger()}; }), 5);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{kInetType}; }), 5);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{kCitextType}; }), 6);
-  EXPECT_EQ(version_with([](Table& t) { t.columns[1].type = Type{kCitextArrayType}; }), 6);
-  EXPECT_EQ(EncodeDescriptor(SampleSequence())[0], 2);
-  EXPECT_EQ(EncodeDescriptor(SampleView())[0], 3);
-  EXPECT_EQ(EncodeDescriptor(SampleType())[0], 4);
-}
-
-// They are on disks without what version 6 says of collations at the end: no provider, no locale,
-// deterministic, no version.
+// Version 6 ends with what it says of collations, but some composite types are stored without it.
 TEST(Descriptor, ReadsTypesThatKnowNothingOfCollations) {
   TypeDescriptor type = SampleType();
   type.labels.clear();
   type.composite = true;
-  type.fields = {{"name", Type{kCitextType}}};
-  const std::string bytes = EncodeDescriptor(type);
-  ASSERT_EQ(bytes[0], 6);
-  ASSERT_TRUE(bytes.ends_with(Bytes("00000100")));
-  EXPECT_TRUE(DecodeDescriptor(bytes.substr(0, bytes.size() - 4)) == Descriptor(type));
-  EXPECT_FALSE(DecodeDescriptor(bytes.substr(0, bytes.size() - 3)).has_value());
-}
-
-// Such types are on disks in older versions, too.
-TEST(Descriptor, ReadsTypesThatWereWrittenEarly) {
-  TableDescriptor table = SampleTable();
-  table.columns[1].type = Type{TypeId::kFloat8};
-  std::string bytes = EncodeDescriptor(table);
-  const size_t at = bytes.find(Bytes("bd05"));  // 701
-  ASSERT_NE(at, std::string::npos);
-  bytes.replace(at, 2, Bytes("e506"));  // 869
-  table.columns[1].type = Type{kInetType};
-  EXPECT_TRUE(DecodeDescriptor(bytes) == Descriptor(table));
+  type.fields = {{"a", Type{TypeId::kInt4}}};
+  const std::string bytes = Bytes("0605948001981105046d6f6f640a01000001000000010101611701");
+  EXPECT_TRUE(DecodeDescriptor(bytes) == Descriptor(type));
+  EXPECT_TRUE(DecodeDescriptor(bytes + Bytes("00000100")) == Descriptor(type));
+  EXPECT_FALSE(DecodeDescriptor(bytes + Bytes("00")).has_value());
 }
 
 TEST(Descriptor, RoundTrip) {
+  TableDescriptor triggered = SampleTable();
+  triggered.triggers = {SampleTrigger()};
   for (const Descriptor& d :
        {Descriptor(DatabaseDescriptor{5, "defaultdb", kRootRoleId}),
         Descriptor(SchemaDescriptor{2200, 5, "public", kRootRoleId}), Descriptor(SampleTable()),
         Descriptor(SampleSequence()), Descriptor(SampleView()), Descriptor(SampleType()),
-        Descriptor(SampleRoutines())}) {
+        Descriptor(SampleRoutines()), Descriptor(triggered)}) {
     const std::optional<Descriptor> back = DecodeDescriptor(EncodeDescriptor(d));
     ASSERT_TRUE(back.has_value());
     EXPECT_TRUE(*back == d);
@@ -264,19 +218,20 @@ TEST(Descriptor, RoundTrip) {
 
 // Bytes that were cut or changed are refused or give something else, but never crash.
 TEST(Descriptor, DamageIsRefused) {
-  const std::string bytes = EncodeDescriptor(SampleTable());
-  for (size_t n = 0; n < bytes.size(); ++n) {
-    EXPECT_FALSE(DecodeDescriptor(bytes.substr(0, n)).has_value()) << n;
-  }
-  EXPECT_FALSE(DecodeDescriptor(bytes + "x").has_value());
-  std::string other_version = bytes;
-  other_version[0] = 7;
-  EXPECT_FALSE(DecodeDescriptor(other_version).has_value());
-  Rng rng(1);
-  for (int i = 0; i < 20000; ++i) {
-    std::string damaged = bytes;
-    damaged[rng.Below(damaged.size())] = static_cast<char>(rng.Below(256));
-    DecodeDescriptor(damaged);
+  for (const std::string& bytes : {EncodeDescriptor(SampleTable()), Bytes(kTableOfVersion1)}) {
+    for (size_t n = 0; n < bytes.size(); ++n) {
+      EXPECT_FALSE(DecodeDescriptor(bytes.substr(0, n)).has_value()) << n;
+    }
+    EXPECT_FALSE(DecodeDescriptor(bytes + "x").has_value());
+    for (const char version : {'\0', '\x06', '\x08'}) {
+      EXPECT_FALSE(DecodeDescriptor(version + bytes.substr(1)).has_value()) << int{version};
+    }
+    Rng rng(1);
+    for (int i = 0; i < 10000; ++i) {
+      std::string damaged = bytes;
+      damaged[rng.Below(damaged.size())] = static_cast<char>(rng.Below(256));
+      DecodeDescriptor(damaged);
+    }
   }
 }
 

@@ -1,16 +1,10 @@
 #include "sql/catalog/option_codec.h"
 
 #include <utility>
-#include <vector>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
-#include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/rows/index_method.h"
-#include "sql/parser/parser.h"
 
 namespace steno::sql {
 namespace {
@@ -62,20 +56,6 @@ void UnpackOperatorClass(std::string stored, IndexMethodId* method, IndexColumn*
   if (colon != std::string::npos && absl::SimpleAtoi(stored.substr(0, colon), &column->collation))
     stored.erase(0, colon + 1);
   column->operator_class = std::move(stored);
-}
-
-NamedValues::value_type UnpackRoutineSetting(std::string name, std::string value) {
-  constexpr char kPath[] = "search_path";
-  if (name == kPath || !absl::EqualsIgnoreCase(name, kPath))
-    return {std::move(name), std::move(value)};
-  // FROM CURRENT has stored the quotes.
-  if (absl::StrContains(value, '"')) return {kPath, std::move(value)};
-  std::vector<std::string> schemas = absl::StrSplit(value, ',', absl::SkipWhitespace());
-  for (std::string& schema : schemas) {
-    absl::StripAsciiWhitespace(&schema);
-    schema = QuoteIdentifier(schema);
-  }
-  return {kPath, absl::StrJoin(schemas, ", ")};
 }
 
 }  // namespace steno::sql

@@ -1,4 +1,4 @@
-// The domains of a view's columns, which cluster format 8 adds at the end of its descriptor.
+// The domains of a view's columns, which end its descriptor if there are any.
 // Internal to descriptor_codec.cc.
 #pragma once
 
@@ -11,7 +11,6 @@ namespace steno::sql {
 
 inline void WriteViewDomains(RecordWriter& w, const ViewDescriptor& view) {
   const auto has_domain = [](const ViewDescriptor::Column& c) { return c.domain != 0; };
-  // Release 0.4 expects the end here.
   if (std::ranges::none_of(view.columns, has_domain)) return;
   for (const ViewDescriptor::Column& column : view.columns) w.Varint(column.domain);
 }

@@ -1,10 +1,10 @@
 #include "sql/catalog/access/initial_settings.h"
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/record_bytes.h"
+#include "sql/catalog/upgrade/old_spellings.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -12,8 +12,7 @@ namespace {
 
 constexpr uint8_t kVersion = 1;
 
-// Release 0.3 lets any role store a name with a dot, and none without. So audit settings are stored
-// with a colon, and one with a dot is dropped unless only a superuser can have written it.
+// Audit settings are stored with a colon: see IsUntrustedAuditSetting.
 constexpr char kAuditPrefix[] = "pgaudit.";
 constexpr char kStoredAuditPrefix[] = "pgaudit:";
 constexpr size_t kAuditSeparatorAt = sizeof(kAuditPrefix) - 2;
@@ -66,7 +65,7 @@ std::optional<InitialSettings> InitialSettings::Decode(std::string_view bytes) {
     (void)r.List([&] {
       std::string name = r.String();
       std::string value = r.String();
-      if (absl::StartsWithIgnoreCase(name, kAuditPrefix) && whom != Whom()) return true;
+      if (whom != Whom() && IsUntrustedAuditSetting(name)) return true;
       if (name.starts_with(kStoredAuditPrefix)) name[kAuditSeparatorAt] = '.';
       values[name] = std::move(value);
       return true;

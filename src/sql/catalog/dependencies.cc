@@ -1,12 +1,16 @@
 #include "sql/catalog/dependencies.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
 #include "sql/catalog/access/final_access.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/catalog_records.h"
@@ -17,7 +21,6 @@
 #include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/references.h"
 #include "sql/types/errors.h"
-#include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
 namespace {
@@ -66,27 +69,9 @@ UsedObject ObjectOf(const Reference& reference, StoredSql::Form form) {
   return {id, has_part ? part : 0};
 }
 
-// Whether nodes of release 0.4 maintain an entry for the reference.
-bool HasEntryInFormat7(const Reference& reference, const StoredSql& sql, DependencyKind owner) {
-  using enum Reference::Kind;
-  if (owner == DependencyKind::kPartitionKey) return false;
-  const TypeId literal = reference.kind == kOid ? TypeId{reference.part} : TypeId::kInvalid;
-  if (sql.is_query() || sql.form() == StoredSql::Form::kBody)
-    return reference.kind == kOid ? literal == TypeId::kRegNamespace : reference.kind != kLabel;
-  if (reference.kind == kType || reference.kind == kLabel) {
-    const TypeId type{reference.id};
-    return IsOwnRangeId(type) ||
-           (IsEnum(type) && sql.bytes().find(")::" + TypeMarker(type)) != std::string::npos);
-  }
-  return reference.kind == kRoutine || reference.kind == kCollation ||
-         (literal == TypeId::kRegClass && owner == DependencyKind::kDefault);
-}
-
-// Collects the entries that a cluster of one format has.
 class EntryCollector : public ReferenceVisitor {
  public:
-  EntryCollector(DescriptorId dependent, ClusterFormat format)
-      : dependent_(dependent), format_(format) {}
+  explicit EntryCollector(DescriptorId dependent) : dependent_(dependent) {}
 
   void VisitObject(const ReferenceOwner& owner, DescriptorId* id, uint32_t* part) override {
     if (*id >= kFirstUserId) Add(owner, {*id, *part});
@@ -130,15 +115,10 @@ class EntryCollector : public ReferenceVisitor {
 
  private:
   void AddReference(const ReferenceOwner& owner, const Reference& reference, const StoredSql& sql) {
-    if (format_ < owner.since) return;
-    for (const ReferenceOwner::Part& part : owner.parts) {
-      if (format_ >= ClusterFormat::kEighth || HasEntryInFormat7(reference, sql, part.kind))
-        AddEntry(part, ObjectOf(reference, sql.form()));
-    }
+    Add(owner, ObjectOf(reference, sql.form()));
   }
 
   void Add(const ReferenceOwner& owner, UsedObject object) {
-    if (format_ < owner.since) return;
     for (const ReferenceOwner::Part& part : owner.parts) AddEntry(part, object);
   }
 
@@ -149,37 +129,28 @@ class EntryCollector : public ReferenceVisitor {
   }
 
   const DescriptorId dependent_;
-  const ClusterFormat format_;
   std::vector<DependencyEntry> entries_;
 };
 
-std::vector<DependencyEntry> EntriesOf(const Relation& relation, ClusterFormat format) {
-  EntryCollector collector(IdOf(relation), format);
+std::vector<DependencyEntry> EntriesOf(const Relation& relation) {
+  EntryCollector collector(IdOf(relation));
   VisitReferences(relation, &collector);
   return collector.Take();
 }
 
 // For the policies of a table, or the event triggers of a database.
 template <typename Part>
-std::vector<DependencyEntry> EntriesOf(DescriptorId holder, std::vector<Part> parts,
-                                       ClusterFormat format) {
-  EntryCollector collector(holder, format);
+std::vector<DependencyEntry> EntriesOf(DescriptorId holder, std::vector<Part> parts) {
+  EntryCollector collector(holder);
   for (Part& part : parts) VisitReferences(&part, &collector);
   return collector.Take();
 }
 
-// `then` and `now` return the entries for a format. The cluster may have been finalized after the
-// caller read its format, so entries of format 8 are deleted exactly if they no longer apply.
-template <typename Then, typename Now>
-void ReplaceEntries(kv::Txn* txn, Then then, Now now, ClusterFormat format) {
-  const std::vector<DependencyEntry> wanted = now(format);
-  const std::vector<DependencyEntry> all = then(ClusterFormat::kEighth);
-  const std::vector<DependencyEntry> stored = format < ClusterFormat::kEighth ? then(format) : all;
-  const std::vector<DependencyEntry> valid =
-      format < ClusterFormat::kEighth ? now(ClusterFormat::kEighth) : wanted;
-  for (const DependencyEntry& entry : all) {
-    const auto& kept = std::binary_search(stored.begin(), stored.end(), entry) ? wanted : valid;
-    if (!std::binary_search(kept.begin(), kept.end(), entry)) txn->Delete(KeyOf(entry));
+// Both lists are ascending.
+void ReplaceEntries(kv::Txn* txn, const std::vector<DependencyEntry>& stored,
+                    const std::vector<DependencyEntry>& wanted) {
+  for (const DependencyEntry& entry : stored) {
+    if (!std::binary_search(wanted.begin(), wanted.end(), entry)) txn->Delete(KeyOf(entry));
   }
   for (const DependencyEntry& entry : wanted) {
     if (!std::binary_search(stored.begin(), stored.end(), entry))
@@ -218,15 +189,15 @@ Task<kv::KvResult<bool>> ForEachStoredDefinition(kv::Txn* txn, const Visit* visi
 }  // namespace
 
 std::vector<DependencyEntry> DependenciesOf(const Relation& relation) {
-  return EntriesOf(relation, ClusterFormat::kEighth);
+  return EntriesOf(relation);
 }
 
 std::vector<DependencyEntry> DependenciesOf(DescriptorId table, std::vector<Policy> policies) {
-  return EntriesOf(table, std::move(policies), ClusterFormat::kEighth);
+  return EntriesOf(table, std::move(policies));
 }
 
 std::vector<DependencyEntry> DependenciesOf(Publication publication) {
-  EntryCollector collector(publication.oid, ClusterFormat::kEighth);
+  EntryCollector collector(publication.oid);
   VisitReferences(&publication, &collector);
   return collector.Take();
 }
@@ -235,7 +206,7 @@ bool HasValuesOfType(const Relation& dependent, const DependencyEntry& entry) {
   struct TypeCollector final : EntryCollector {
     using EntryCollector::EntryCollector;
     void VisitSql(const ReferenceOwner&, StoredSql*) override {}
-  } collector(IdOf(dependent), ClusterFormat::kEighth);
+  } collector(IdOf(dependent));
   VisitReferences(dependent, &collector);
   return std::ranges::count(collector.Take(), entry) > 0;
 }
@@ -261,12 +232,9 @@ Task<SqlResult<std::vector<DependencyEntry>>> DependentsOf(kv::Txn* txn, Descrip
   }
 }
 
-void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Relation& relation,
-                 ClusterFormat format) {
-  const auto then = [&](ClusterFormat of) {
-    return before.has_value() ? EntriesOf(*before, of) : std::vector<DependencyEntry>();
-  };
-  ReplaceEntries(txn, then, [&](ClusterFormat of) { return EntriesOf(relation, of); }, format);
+void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Relation& relation) {
+  ReplaceEntries(txn, before.has_value() ? EntriesOf(*before) : std::vector<DependencyEntry>(),
+                 EntriesOf(relation));
   if (before.has_value()) ForgetOldNames(txn, *before, relation);
   PutDescriptor(txn, std::visit([](const auto& r) { return Descriptor(*r); }, relation));
 }
@@ -279,24 +247,20 @@ void DeleteRelation(kv::Txn* txn, const Relation& relation) {
 }
 
 void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<Policy>& before,
-                           const std::vector<Policy>& policies, ClusterFormat format) {
-  ReplaceEntries(
-      txn, [&](ClusterFormat of) { return EntriesOf(table, before, of); },
-      [&](ClusterFormat of) { return EntriesOf(table, policies, of); }, format);
+                           const std::vector<Policy>& policies) {
+  ReplaceEntries(txn, EntriesOf(table, before), EntriesOf(table, policies));
 }
 
 void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
                                  const std::vector<EventTrigger>& before,
                                  const std::vector<EventTrigger>& triggers) {
-  ReplaceEntries(
-      txn, [&](ClusterFormat of) { return EntriesOf(database, before, of); },
-      [&](ClusterFormat of) { return EntriesOf(database, triggers, of); }, ClusterFormat::kEighth);
+  ReplaceEntries(txn, EntriesOf(database, before), EntriesOf(database, triggers));
 }
 
 Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* txn) {
   std::vector<DependencyEntry> all;
   const auto add = [&all](const auto&... definition) {
-    const std::vector<DependencyEntry> entries = EntriesOf(definition..., kNewestFormat);
+    const std::vector<DependencyEntry> entries = EntriesOf(definition...);
     all.insert(all.end(), entries.begin(), entries.end());
   };
   const auto visited = co_await ForEachStoredDefinition(txn, &add);
@@ -304,22 +268,19 @@ Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* tx
   co_return all;
 }
 
-Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn) {
-  bool added = false;
-  const auto complete = [&](const auto&... definition) {
-    const std::vector<DependencyEntry> old =
-        EntriesOf(definition..., ClusterFormat::kBoundRoutines);
-    for (const DependencyEntry& entry : EntriesOf(definition..., ClusterFormat::kEighth)) {
-      // Release 0.3 wrote fewer entries for expressions than 0.4, so those are all written again.
-      const bool is_of_view = entry.kind == DependencyKind::kView;
-      if (is_of_view && std::binary_search(old.begin(), old.end(), entry)) continue;
-      txn->Put(KeyOf(entry), std::string(kNoValue));
-      added = true;
-    }
+Task<kv::KvResult<bool>> PutMissingDependencies(kv::Txn* txn) {
+  std::set<kv::Key> missing;
+  const auto add = [&missing](const auto&... definition) {
+    for (const DependencyEntry& entry : EntriesOf(definition...)) missing.insert(KeyOf(entry));
   };
-  const auto visited = co_await ForEachStoredDefinition(txn, &complete);
-  if (!visited.has_value()) co_return visited.error();
-  co_return added;
+  CO_RETURN_IF_ERROR(co_await ForEachStoredDefinition(txn, &add));
+  if (missing.empty()) co_return false;
+  std::function<void(kv::KeyView, std::string_view)> found =
+      [&missing](kv::KeyView key, std::string_view) { missing.erase(kv::Key(key)); };
+  kv::Span span{*missing.begin(), *missing.rbegin() + '\0'};
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, std::move(span), std::move(found)));
+  for (const kv::Key& key : missing) txn->Put(key, std::string(kNoValue));
+  co_return !missing.empty();
 }
 
 }  // namespace steno::sql

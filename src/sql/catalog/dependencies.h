@@ -25,16 +25,12 @@
 // table can gain dependents without a new version of itself, which would end transactions that use
 // it. The entries follow from the dependents' descriptors and policies (references.h), and only the
 // functions here write them; so they cannot say anything else.
-//
-// Older releases maintain only some of the entries, and would leave the others behind. These are
-// written from cluster format 8 on, and CompleteDependencies adds them for older definitions.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <vector>
 
-#include "base/cluster_format.h"
 #include "kv/api/txn.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/descriptor.h"
@@ -89,21 +85,19 @@ Task<SqlResult<std::vector<DependencyEntry>>> DependentsOf(kv::Txn* txn, Descrip
 
 // Writes the descriptor, and what changes of its dependencies. `before`: what it replaces, if
 // anything.
-void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Relation& relation,
-                 ClusterFormat format);
+void PutRelation(kv::Txn* txn, const std::optional<Relation>& before, const Relation& relation);
 // Removes the descriptor and its dependencies; those of others on it are theirs to remove.
 void DeleteRelation(kv::Txn* txn, const Relation& relation);
 // What changes of the dependencies of a table's policies. Before the table goes: to none.
 void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<Policy>& before,
-                           const std::vector<Policy>& policies, ClusterFormat format);
+                           const std::vector<Policy>& policies);
 // The same for the event triggers of a database.
 void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
                                  const std::vector<EventTrigger>& before,
                                  const std::vector<EventTrigger>& triggers);
 // Reads all relations and policies, and returns their entries, whether stored or not.
 Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* txn);
-// Adds the entries that formats before 8 leave out, for all definitions that `txn` sees, and
-// returns whether it wrote any. REQUIRES: the cluster has format 8 when `txn` commits.
-Task<kv::KvResult<bool>> CompleteDependencies(kv::Txn* txn);
+// Stores those of them that are missing, and returns whether there were any.
+Task<kv::KvResult<bool>> PutMissingDependencies(kv::Txn* txn);
 
 }  // namespace steno::sql

@@ -17,11 +17,6 @@ ReferenceOwner PartOwner(DependencyKind kind, uint32_t part,
   return {.parts = {{kind, part}}, .columns = columns};
 }
 
-ReferenceOwner SinceFormat8(ReferenceOwner owner) {
-  owner.since = ClusterFormat::kEighth;
-  return owner;
-}
-
 void VisitWhole(const ReferenceOwner& owner, DescriptorId* id, ReferenceVisitor* visitor) {
   uint32_t whole = 0;
   visitor->VisitObject(owner, id, &whole);
@@ -194,8 +189,7 @@ void VisitReferences(ViewDescriptor* view, ReferenceVisitor* visitor) {
   uint32_t number = 0;
   for (auto& [column_name, type, default_expr, domain] : columns) {
     visitor->VisitType({}, &type, &domain);
-    visitor->VisitSql(SinceFormat8(PartOwner(DependencyKind::kViewDefault, ++number)),
-                      &default_expr);
+    visitor->VisitSql(PartOwner(DependencyKind::kViewDefault, ++number), &default_expr);
   }
   visitor->VisitQuery(PartOwner(DependencyKind::kView, 0), &query);
   for (TriggerDescriptor& trigger : triggers) VisitTrigger(&trigger, visitor);
@@ -210,7 +204,7 @@ void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor) {
   visitor->VisitType(whole, &base, &base_domain);
   visitor->VisitSql(whole, &default_expr);
   visitor->VisitSql(whole, &subtype_diff);
-  VisitWhole(SinceFormat8(whole), &range_collation, visitor);
+  VisitWhole(whole, &range_collation, visitor);
   for (auto& [oid, check_name, expr, validated] : checks) {
     visitor->VisitId(&oid);
     visitor->VisitSql(PartOwner(DependencyKind::kDomain, oid, OwnColumns::kValue), &expr);

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/cluster_format.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/descriptor.h"
@@ -28,8 +27,7 @@ struct ReferenceOwner {
   // Indexes can share an expression. Empty: the reference follows from another one.
   std::vector<Part> parts;
   Columns columns = Columns::kNone;
-  const Routine* routine = nullptr;             // whose body it is
-  ClusterFormat since = ClusterFormat::kFirst;  // the first format with entries for the field
+  const Routine* routine = nullptr;  // whose body it is
 };
 
 // A visitor may change what it is given.

@@ -42,7 +42,7 @@ SqlStatus CheckValueFits(const Datum& value, TypeId type, std::span<const NamedT
   return {};
 }
 
-// Whether a field may have been dropped before format 8, which left no id behind. New fields are
+// Whether a field may have been dropped and left no id, as in old descriptors. New fields are
 // appended, so a drop always changes the name in the last old position. Then the versions tell a
 // drop from renames.
 bool MayHideDrop(const TypeDescriptor& first, const TypeDescriptor& second) {
@@ -73,11 +73,11 @@ uint32_t FieldIdAt(const TypeDescriptor& type, size_t position) {
   return id;
 }
 
-void EraseFieldAt(size_t position, bool keeps_ids, TypeDescriptor* type) {
+void EraseFieldAt(size_t position, TypeDescriptor* type) {
   const auto offset = static_cast<std::ptrdiff_t>(position);
   if (!type->column_ids.empty()) {
     type->column_ids.erase(type->column_ids.begin() + offset);
-  } else if (keeps_ids) {
+  } else {
     const uint32_t id = FieldIdAt(*type, position);
     type->dropped_field_ids.insert(std::ranges::lower_bound(type->dropped_field_ids, id), id);
   }

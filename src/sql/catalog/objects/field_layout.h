@@ -15,8 +15,7 @@ namespace steno::sql {
 DescriptorId CompositeIdOf(TypeId type);
 // Returns a number that the field keeps, and that no other field of the type ever has.
 uint32_t FieldIdAt(const TypeDescriptor& type, size_t position);
-// `keeps_ids`: false before format 8, which cannot store them.
-void EraseFieldAt(size_t position, bool keeps_ids, TypeDescriptor* type);
+void EraseFieldAt(size_t position, TypeDescriptor* type);
 
 // Whether each position that both versions have holds the same field, whatever its name and type.
 bool KeepsPositions(const TypeDescriptor& one, const TypeDescriptor& other);

@@ -52,7 +52,7 @@ class DefinitionPacker {
  private:
   static std::string DictionaryText(DescriptorId oid) {
     if (oid < kFirstUserId) return std::to_string(oid);
-    // Release 0.4 compares these as strings, and writes the dot before an empty name.
+    // The stored form has a dot before the empty name.
     std::string marker = ToMarker({Reference::Kind::kRoutine, oid, oid});
     marker.insert(marker.size() - 1, 1, '.');
     return marker;

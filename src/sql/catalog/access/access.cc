@@ -181,7 +181,7 @@ std::string EncodeRole(const RoleDescriptor& role) {
     w.Varint(membership.grantor);
     w.Bool(membership.admin);
   }
-  // The rest is of cluster format 8, and is left out if it has the defaults.
+  // The rest is left out if it has the defaults.
   const bool has_options = std::ranges::any_of(
       role.member_of, [](const Membership& one) { return one.inherit.has_value() || !one.set; });
   if (!has_options && role.role_power == RolePower::kUnrecorded) return w.Take();

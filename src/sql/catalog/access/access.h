@@ -42,8 +42,7 @@ struct RelationAccess {
   // Not stored. Set if the relation is read at a past time; all other members are today's.
   std::shared_ptr<const PastAccess> past;
 
-  // A view WITH (security_barrier). It shares the flag that only tables use, so that nodes of
-  // release 0.2 can read and rewrite the record.
+  // A view WITH (security_barrier). It shares a flag that only tables use.
   bool is_barrier() const { return forced_row_security; }
   void set_barrier(bool barrier) { forced_row_security = barrier; }
 

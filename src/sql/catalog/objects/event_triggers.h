@@ -1,4 +1,4 @@
-// Event triggers: functions that run before and after the DDL of a database. Needs format 8.
+// Event triggers: functions that run before and after the DDL of a database.
 //
 // All triggers of a database are one record beside the privileges. So DDL learns by one read that
 // there are none, and its commit fails if one has been created meanwhile.

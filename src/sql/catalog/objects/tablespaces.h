@@ -1,4 +1,4 @@
-// Tablespaces: spans of keys with one placement, which belong to the cluster. Needs format 8.
+// Tablespaces: spans of keys with one placement, which belong to the cluster.
 //
 // Each has a record beside the privileges, an entry for its name, and a kv::TablespaceRecord, from
 // which the planner learns its goal. pg_default has none of them until it is changed.

@@ -57,7 +57,7 @@ std::string EncodePublications(const Publications& publications) {
       w.Varint(schema.schema);
     }
   }
-  // Left out if possible, because nodes before format 8 cannot read it.
+  // Left out if it has the default.
   if (std::ranges::any_of(publications, &Publication::with_generated)) {
     for (const Publication& publication : publications) w.Bool(publication.with_generated);
   }

@@ -75,7 +75,7 @@ Slot ReadSlotFields(RecordReader& r, DescriptorId database) {
   return slot;
 }
 
-// The record is ignored if a node of release 0.3 has moved the slot since it was written.
+// The record is ignored if it was written for another position of the slot.
 SqlStatus AddSlotConsumer(std::string_view bytes, Slot* slot) {
   RecordReader r(bytes);
   r.Require(r.U8() == kReplicationVersion && r.U8() == 'c');
@@ -104,7 +104,7 @@ Subscription ReadSubscriptionFields(RecordReader& r, DescriptorId oid) {
           r.List(text), r.Bool(), r.Bool(), ReadPosition(r), r.List(table), !r.AtEnd() && r.Bool()};
 }
 
-// An entry is ignored if a node of release 0.3 has given the table another name since.
+// An entry is ignored if it was written for another name of the table.
 SqlStatus AddSourceIds(std::string_view bytes, Subscription* subscription) {
   RecordReader r(bytes);
   r.Require(r.U8() == kReplicationVersion && r.U8() == 'i');

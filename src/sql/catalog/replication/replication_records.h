@@ -6,7 +6,7 @@
 //   origin/OID         its Origin: written in the same transaction as the rows that it applies
 //   worker/OID         its SubscriptionWorker: the node that runs it, and statistics
 //
-// Beside it, where release 0.3 does not look, "replication.slot/NAME" holds a Slot::Consumer,
+// Beside it, "replication.slot/NAME" holds a Slot::Consumer,
 // "replication.source/OID" the `source_id` of a subscription's tables, and
 // "replication.subscription/OID" the history epoch in which a subscription was created, if any.
 //
@@ -58,12 +58,12 @@ struct Slot {
   UseLease lease;
   Stream stream;
   Consumer consumer;
-  // When it was created; for a slot of release 0.3, its position at the upgrade.
+  // When it was created; if that is not recorded, its first known position.
   uint64_t began = 0;
   // From this position on, all tables that it can carry are streamed tables. 0: not yet.
   uint64_t logged_from = 0;
-  bool failover = false;  // only shown, because every slot survives one; needs format 8
-  // It needs no row versions for the changes before this position. Needs format 8.
+  bool failover = false;  // only shown, because every slot survives one
+  // It needs no row versions for the changes before this position.
   uint64_t unlogged_from = 0;
 
   // Whether it reads nothing but the operation log, and so needs no old row versions.
@@ -87,7 +87,7 @@ struct Subscription {
     std::string name;
     bool copied = false;
     uint64_t copied_lsn = 0;  // the copy includes all commits before it
-    uint32_t source_id = 0;   // its OID at the source; 0 if release 0.3 has added it
+    uint32_t source_id = 0;   // its OID at the source; 0 if it is not recorded
   };
 
   DescriptorId oid = 0;
@@ -101,7 +101,7 @@ struct Subscription {
   bool disable_on_error = false;
   uint64_t skip_lsn = 0;
   std::vector<Table> tables;
-  bool skips_replicated = false;  // origin = none; needs format 8
+  bool skips_replicated = false;  // origin = none
 };
 
 // Whose positions a subscription stores, in the terms of IDENTIFY_SYSTEM. 0: not known.
@@ -115,7 +115,7 @@ struct PublisherLog {
 struct Origin {
   uint64_t generation = 0;  // counts changes of the definition, and fences outdated workers
   uint64_t applied = 0;     // the end of the last source transaction that was applied
-  PublisherLog log = {};    // needs format 8
+  PublisherLog log = {};
 };
 
 struct SubscriptionWorker {

@@ -35,7 +35,7 @@ const IndexDescriptor* TableDescriptor::FindIndex(uint32_t index_id) const {
 }
 
 const IndexDescriptor* TableDescriptor::FindIndex(std::string_view index_name) const {
-  // Release 0.4 could leave a dropped index behind, before the one that has its name now.
+  // An old descriptor may still list a dropped index, before the one that has its name now.
   const auto it = std::find_if(indexes.rbegin(), indexes.rend(), [&](const IndexDescriptor& i) {
     return i.name == index_name && IsNamed(i);
   });
@@ -45,6 +45,23 @@ const IndexDescriptor* TableDescriptor::FindIndex(std::string_view index_name) c
 bool TableDescriptor::HasHiddenKey() const {
   return !indexes.empty() && primary().columns.size() == 1 &&
          columns[static_cast<size_t>(OrdinalOf(primary().columns[0].column_id))].hidden;
+}
+
+void DropUnusedComputed(TableDescriptor* table) {
+  // An exclusion constraint may be over an expression or a condition, and goes with its index.
+  std::erase_if(table->constraints, [&](const ConstraintDescriptor& constraint) {
+    return constraint.index_id != 0 && table->FindIndex(constraint.index_id) == nullptr;
+  });
+  std::erase_if(table->columns, [&](const ColumnDescriptor& column) {
+    return column.only_in_indexes() &&
+           std::ranges::count(table->partitioning.column_ids, column.id) == 0 &&
+           std::ranges::none_of(table->indexes, [&](const IndexDescriptor& index) {
+             return index.predicate_column == column.id ||
+                    std::ranges::any_of(index.columns, [&](const IndexColumn& part) {
+                      return part.column_id == column.id;
+                    });
+           });
+  });
 }
 
 DescriptorId IdOf(const Descriptor& descriptor) {

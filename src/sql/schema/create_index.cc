@@ -239,23 +239,6 @@ SqlResult<IndexDescriptor> BuildIndex(const ast::CreateIndexStatement& create,
   return std::move(builder.index);
 }
 
-void DropUnusedComputed(TableDescriptor* table) {
-  // An exclusion constraint may be over an expression or a condition, and goes with its index.
-  std::erase_if(table->constraints, [&](const ConstraintDescriptor& constraint) {
-    return constraint.index_id != 0 && table->FindIndex(constraint.index_id) == nullptr;
-  });
-  std::erase_if(table->columns, [&](const ColumnDescriptor& column) {
-    return column.only_in_indexes() &&
-           std::ranges::count(table->partitioning.column_ids, column.id) == 0 &&
-           std::ranges::none_of(table->indexes, [&](const IndexDescriptor& index) {
-             return index.predicate_column == column.id ||
-                    std::ranges::any_of(index.columns, [&](const IndexColumn& part) {
-                      return part.column_id == column.id;
-                    });
-           });
-  });
-}
-
 namespace {
 
 void ReportIndexLimits(const IndexBuilder& builder, SchemaContext* context) {

@@ -155,8 +155,6 @@ Task<SqlStatus> AddExclusion(const ast::Constraint* constraint, TableDescriptor*
 // INCLUDE. 42703.
 SqlStatus Include(const ast::Names& columns, const TableDescriptor& table, IndexDescriptor* index);
 SqlStatus CheckKeyType(const ColumnDescriptor& column);
-// Removes the hidden columns that no index is about any more.
-void DropUnusedComputed(TableDescriptor* table);
 // The numbers that names of a statement's constraints have come to, by the name without: who adds
 // many constraints does not look for each of its numbers again.
 using NameNumbers = std::map<std::string, int>;

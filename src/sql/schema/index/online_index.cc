@@ -5,12 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/bytes.h"
 #include "kv/api/keys.h"
 #include "kv/api/sorted_rows.h"
-#include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/entry_size.h"
-#include "sql/catalog/rows/inverted_index.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/event/ddl_effects.h"
@@ -25,7 +22,6 @@
 namespace steno::sql {
 namespace {
 
-constexpr uint8_t kVersion = 1;
 constexpr int64_t kMostRows = 1000;  // of one transaction
 constexpr int64_t kLargeRows = 10'000;
 constexpr int64_t kNoteEveryUs = 1'000'000;
@@ -39,47 +35,6 @@ constexpr size_t kRowsPerPace = 256;
 constexpr size_t kEntryBytesPerPace = 1 << 20;
 
 using Step = SchemaStep;
-
-kv::Key KeyOf(const IndexBuild& build) {
-  return kv::keys::Setting("index_build/" + std::to_string(build.index));
-}
-
-std::string Encode(const IndexBuild& build) {
-  ByteWriter w;
-  w.U8(kVersion);
-  for (const DescriptorId id : {build.database, build.table, build.index, build.user}) w.U32(id);
-  w.U8(build.concurrently ? 1 : 0);
-  w.U32(static_cast<uint32_t>(build.process_id));
-  for (const int64_t n : {build.seen_us, build.rows_done, build.rows_total}) {
-    w.U64(static_cast<uint64_t>(n));
-  }
-  w.String(build.next);
-  return w.Take();
-}
-
-std::optional<IndexBuild> Decode(std::string_view bytes) {
-  ByteReader in(bytes);
-  IndexBuild build;
-  uint8_t version = 0;
-  uint8_t concurrently = 0;
-  uint32_t process_id = 0;
-  uint64_t seen_us = 0;
-  uint64_t rows_done = 0;
-  uint64_t rows_total = 0;
-  std::string_view next;
-  const bool read = in.U8(&version) && version == kVersion && in.U32(&build.database) &&
-                    in.U32(&build.table) && in.U32(&build.index) && in.U32(&build.user) &&
-                    in.U8(&concurrently) && in.U32(&process_id) && in.U64(&seen_us) &&
-                    in.U64(&rows_done) && in.U64(&rows_total) && in.String(&next) && in.empty();
-  if (!read) return std::nullopt;
-  build.concurrently = concurrently != 0;
-  build.process_id = static_cast<int32_t>(process_id);
-  build.seen_us = static_cast<int64_t>(seen_us);
-  build.rows_done = static_cast<int64_t>(rows_done);
-  build.rows_total = static_cast<int64_t>(rows_total);
-  build.next = next;
-  return build;
-}
 
 SqlError Gone() {
   return errors::Make(sqlstate::kUndefinedObject, "the index was dropped while it was built");
@@ -97,9 +52,9 @@ const IndexDescriptor* Find(const TableDescriptor& table, DescriptorId index) {
 // Returns the build's record, unless it has ended.
 Task<SqlResult<std::optional<IndexBuild>>> ReadRecord(kv::Txn* txn, const IndexBuild* build,
                                                       kv::LockStrength lock) {
-  const auto got = co_await txn->Get(KeyOf(*build), {.lock = lock});
+  const auto got = co_await txn->Get(IndexBuildKey(*build), {.lock = lock});
   if (!got.has_value()) co_return FromKvError(got.error());
-  co_return got->value.has_value() ? Decode(*got->value) : std::nullopt;
+  co_return got->value.has_value() ? DecodeIndexBuild(*got->value) : std::nullopt;
 }
 
 Task<SqlResult<TableDescriptor>> ReadIndexedTable(kv::Txn* txn, const IndexBuild* build) {
@@ -296,7 +251,7 @@ class Filler {
       record.next.clear();
       record.rows_done = 0;
     }
-    context_.txn->Put(KeyOf(record), Encode(record));
+    context_.txn->Put(IndexBuildKey(record), EncodeIndexBuild(record));
     co_return SqlStatus();
   }
 
@@ -486,11 +441,11 @@ Task<SqlStatus> GiveUp(const IndexBuild* build, SchemaContext* context) {
   Step leave = [&]() -> Task<SqlStatus> {
     span.reset();
     const auto known =
-        co_await context->txn->Get(KeyOf(*build), {.lock = kv::LockStrength::kExclusive});
+        co_await context->txn->Get(IndexBuildKey(*build), {.lock = kv::LockStrength::kExclusive});
     if (!known.has_value()) co_return FromKvError(known.error());
     // Another one has finished it.
     if (!known->value.has_value()) co_return SqlStatus();
-    context->txn->Delete(KeyOf(*build));
+    context->txn->Delete(IndexBuildKey(*build));
     if (build->concurrently) co_return SqlStatus();
     CO_ASSIGN_OR_RETURN(const auto descriptor, co_await Catalog::ReadDescriptor(
                                                    context->txn, build->table, /*lock=*/true));
@@ -525,7 +480,7 @@ Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context)
       index->state = ElementState::kPublic;
       index->filled = false;
       PutTable(std::move(table), context);
-      context->txn->Delete(KeyOf(build));
+      context->txn->Delete(IndexBuildKey(build));
       co_return SqlStatus();
     };
     built = co_await CommitAtLast(std::move(show), {}, context);
@@ -542,36 +497,14 @@ Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context)
 
 Task<SqlResult<std::vector<IndexBuild>>> ReadIndexBuilds(kv::Txn* txn) {
   std::vector<IndexBuild> builds;
-  kv::Span span = {kv::keys::Setting("index_build/"), kv::keys::Setting("index_build0")};
+  kv::Span span = IndexBuildKeys();
   const auto page = co_await txn->Scan(std::move(span), kv::ScanOptions());
   if (!page.has_value()) co_return FromKvError(page.error());
   for (size_t i = 0; i < page->rows.rows.size(); ++i) {
-    std::optional<IndexBuild> build = Decode(page->rows.value(i));
+    std::optional<IndexBuild> build = DecodeIndexBuild(page->rows.value(i));
     if (build.has_value()) builds.push_back(*std::move(build));
   }
   co_return builds;
-}
-
-Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table_id) {
-  CO_ASSIGN_OR_RETURN(const std::optional<Descriptor> descriptor,
-                      co_await Catalog::ReadDescriptor(txn, table_id, /*lock=*/true));
-  if (!descriptor.has_value()) co_return false;
-  const TableDescriptor& before = std::get<TableDescriptor>(*descriptor);
-  TableDescriptor table = before;
-  for (IndexDescriptor& index : table.indexes) {
-    if (!IsUnfilledInverted(table, index)) continue;
-    index.inverted = true;
-    index.predicate_column = 0;
-    index.state = ElementState::kWriteOnly;
-    const IndexBuild build = {
-        .database = table.database_id, .table = table.id, .index = index.oid, .user = table.owner};
-    txn->Put(KeyOf(build), Encode(build));
-  }
-  if (table == before) co_return false;
-  DropUnusedComputed(&table);
-  ++table.version;
-  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
-  co_return true;
 }
 
 Task<SqlResult<bool>> IsLarge(const ast::QualifiedName* name, SchemaContext* context) {
@@ -608,7 +541,7 @@ Task<SqlStatus> BuildOnline(std::function<Task<SqlResult<IndexBuild>>()> add,
     build.process_id = context->eval->session->process_id();
     build.seen_us = context->db->Now().wall_us();
     build.rows_total = context->host->EstimateRows(KeyIdOf(context->relations.at(build.table)));
-    context->txn->Put(KeyOf(build), Encode(build));
+    context->txn->Put(IndexBuildKey(build), EncodeIndexBuild(build));
     co_return SqlStatus();
   };
   SqlStatus announced = co_await CommitAtLast(std::move(announce), {}, context);
@@ -629,7 +562,7 @@ Task<SqlStatus> ContinueBuild(IndexBuild build, SchemaContext* context) {
     IndexBuild now = *known;
     now.process_id = context->eval->session->process_id();
     now.seen_us = context->db->Now().wall_us();
-    context->txn->Put(KeyOf(now), Encode(now));
+    context->txn->Put(IndexBuildKey(now), EncodeIndexBuild(now));
     next_build = now;
     co_return SqlStatus();
   };

@@ -32,33 +32,16 @@
 #include <string>
 #include <vector>
 
+#include "sql/catalog/rows/index_build.h"
 #include "sql/schema/schema_change.h"
 
 namespace steno::sql {
-
-struct IndexBuild {
-  DescriptorId database = 0;
-  DescriptorId table = 0;
-  DescriptorId index = 0;  // its OID; 0: there was one of that name
-  DescriptorId user = kNoRole;
-  bool concurrently = true;
-  // Who builds it, and when that was said last, in microseconds since 1970.
-  int32_t process_id = 0;
-  int64_t seen_us = 0;
-  int64_t rows_done = 0;
-  int64_t rows_total = 0;  // estimated; 0: not known
-  kv::Key next;            // where it goes on; empty: at the first row
-};
 
 // Nobody builds an index whose record is older.
 inline constexpr int64_t kIndexBuildSilentUs = 15'000'000;
 
 // All that are on record.
 Task<SqlResult<std::vector<IndexBuild>>> ReadIndexBuilds(kv::Txn* txn);
-
-// Turns the table's empty GIN indexes (IsUnfilledInverted) into inverted ones that are not read
-// yet, and records builds that any node may take up. Returns whether there were any.
-Task<SqlResult<bool>> ScheduleInvertedBuilds(kv::Txn* txn, DescriptorId table);
 
 // Whether the table has so many rows that no transaction should read all of them at once. False
 // where there is no such table.

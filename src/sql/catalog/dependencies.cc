@@ -257,17 +257,6 @@ void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
   ReplaceEntries(txn, EntriesOf(database, before), EntriesOf(database, triggers));
 }
 
-Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* txn) {
-  std::vector<DependencyEntry> all;
-  const auto add = [&all](const auto&... definition) {
-    const std::vector<DependencyEntry> entries = EntriesOf(definition...);
-    all.insert(all.end(), entries.begin(), entries.end());
-  };
-  const auto visited = co_await ForEachStoredDefinition(txn, &add);
-  if (!visited.has_value()) co_return FromKvError(visited.error());
-  co_return all;
-}
-
 Task<kv::KvResult<bool>> PutMissingDependencies(kv::Txn* txn) {
   std::set<kv::Key> missing;
   const auto add = [&missing](const auto&... definition) {

@@ -95,9 +95,7 @@ void PutPolicyDependencies(kv::Txn* txn, DescriptorId table, const std::vector<P
 void PutEventTriggerDependencies(kv::Txn* txn, DescriptorId database,
                                  const std::vector<EventTrigger>& before,
                                  const std::vector<EventTrigger>& triggers);
-// Reads all relations and policies, and returns their entries, whether stored or not.
-Task<SqlResult<std::vector<DependencyEntry>>> ComputeAllDependencies(kv::Txn* txn);
-// Stores those of them that are missing, and returns whether there were any.
+// Stores the entries that relations and policies lack, and returns whether there were any.
 Task<kv::KvResult<bool>> PutMissingDependencies(kv::Txn* txn);
 
 }  // namespace steno::sql

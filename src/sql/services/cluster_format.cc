@@ -1,12 +1,11 @@
 #include "sql/services/cluster_format.h"
 
+#include <algorithm>
 #include <memory>
 
-#include "absl/strings/numbers.h"
 #include "base/status_macros.h"
-#include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
-#include "sql/types/errors.h"
+#include "sql/catalog/upgrade/steps.h"
 
 namespace steno::sql {
 
@@ -19,8 +18,8 @@ Task<SqlResult<bool>> ReadHasFormat(kv::Db* db, const kv::ClusterSettings* setti
 
 ClusterFormat KnownFormat(const kv::ClusterSettings* settings) {
   if (settings == nullptr) return kNewestFormat;
-  if (!settings->known()) return ClusterFormat::kFirst;
-  return static_cast<ClusterFormat>(settings->Get(kv::kFormat));
+  if (!settings->known()) return kOldestServedFormat;
+  return std::max(ClusterFormat{settings->Get(kv::kFormat)}, kOldestServedFormat);
 }
 
 Task<SqlResult<ClusterFormat>> ReadFormat(kv::Db* db, const kv::ClusterSettings* settings) {
@@ -32,13 +31,9 @@ Task<SqlResult<ClusterFormat>> ReadFormat(kv::Db* db, const kv::ClusterSettings*
 }
 
 Task<SqlResult<ClusterFormat>> ReadFormatIn(kv::Txn* txn) {
-  const auto got = co_await txn->Get(kv::keys::Setting(kv::kFormat.name), {});
-  if (!got.has_value()) co_return FromKvError(got.error());
-  int64_t stored = kv::kFormat.default_value;
-  if (got->value.has_value() && !absl::SimpleAtoi(*got->value, &stored)) {
-    co_return errors::DataCorrupted("the setting steno.format is not a number");
-  }
-  co_return static_cast<ClusterFormat>(stored);
+  const kv::KvResult<ClusterFormat> stored = co_await ReadStoredFormat(txn);
+  if (!stored.has_value()) co_return FromKvError(stored.error());
+  co_return std::max(*stored, kOldestServedFormat);
 }
 
 }  // namespace steno::sql

@@ -19,7 +19,7 @@ inline bool IsKnownToHaveFormat(const kv::ClusterSettings* settings, kv::Cluster
 Task<SqlResult<bool>> ReadHasFormat(kv::Db* db, const kv::ClusterSettings* settings,
                                     kv::ClusterFormat format);
 
-// As the two above, but they return the format itself.
+// As the two above, but they return the format itself, and at least kOldestServedFormat.
 ClusterFormat KnownFormat(const kv::ClusterSettings* settings);
 Task<SqlResult<ClusterFormat>> ReadFormat(kv::Db* db, const kv::ClusterSettings* settings);
 // Returns the format that `txn` sees.

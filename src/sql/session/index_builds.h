@@ -4,16 +4,15 @@
 
 #include <functional>
 
-#include "kv/api/cluster_settings.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 #include "sql/schema/index/online_index.h"
 
 namespace steno::sql {
 
-// Never ends. `go_on` builds, one at a time. Also schedules builds of the empty GIN indexes of
-// older releases. The pointers outlive the task; `settings` may be null.
-Task<void> WatchIndexBuilds(kv::Db* db, Catalog* catalog, const kv::ClusterSettings* settings,
+// Never ends. `go_on` builds, one at a time, but not while `is_migrating`, which may be empty.
+// `db` outlives the task.
+Task<void> WatchIndexBuilds(kv::Db* db, std::function<bool()> is_migrating,
                             std::function<Task<void>(IndexBuild)> go_on);
 
 }  // namespace steno::sql

@@ -209,11 +209,6 @@ bool NameFormats::IsOlder(const NamedObject& object, ClusterFormat format) const
   return !versions_.contains(NameRecordKey(object)) && FormatOf(object) < format;
 }
 
-size_t NameFormats::CountOlder(ClusterFormat format) const {
-  return static_cast<size_t>(std::ranges::count_if(
-      objects_, [&](const NamedObject& object) { return IsOlder(object, format); }));
-}
-
 void NameFormats::Record(ClusterFormat format, kv::Txn* txn) const {
   for (const NamedObject& object : objects_) {
     if (!IsOlder(object, format)) continue;

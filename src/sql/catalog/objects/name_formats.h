@@ -1,7 +1,7 @@
 // The cluster format under which each relation, type and overload got its name. A name that is
 // older than a built-in object keeps its meaning for all roles (CatalogView::HidesBuiltIn).
 //
-// From format 8 on this is stored like a comment on the object, so copies and backups keep it.
+// This is stored like a comment on the object, so copies and backups keep it.
 // Whatever raises the format writes these records. The record of object 0 holds the format of all
 // names that have none. Without it, the age follows from the versions of the catalog's keys.
 #pragma once
@@ -35,7 +35,7 @@ bool PrecedesBuiltIns(std::string_view schema, const CatalogSnapshot& catalog,
                       const FunctionHost& session);
 
 // CatalogView::HidesBuiltIn for a user's type that is looked up while a statement runs; false if
-// there is no such type. A snapshot has no versions, so before format 8 every name counts as old.
+// there is no such type. A snapshot has no versions, so without records every name counts as old.
 bool TypeHidesBuiltIn(const CatalogSnapshot& catalog, TypeId type, const FunctionHost& session,
                       ClusterFormat added_in);
 
@@ -52,12 +52,8 @@ class NameFormats {
   void Take(kv::KeyView key, std::string_view value, kv::Timestamp version);
   Task<kv::KvResult<bool>> TakeAll(kv::Txn* txn);
 
-  // Writes the records that the catalog needs under `format`. REQUIRES: format 8 or later.
+  // Writes the records that the catalog needs under `format`.
   void Record(ClusterFormat format, kv::Txn* txn) const;
-
-  size_t size() const { return objects_.size(); }
-  // How many of the names without a record are older than `format`.
-  size_t CountOlder(ClusterFormat format) const;
 
  private:
   void TakeDescriptor(std::string_view value);

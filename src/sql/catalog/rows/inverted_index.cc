@@ -314,15 +314,6 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
   return TokenQuery();
 }
 
-bool IsUnfilledInverted(const TableDescriptor& table, const IndexDescriptor& index) {
-  if (index.inverted || !index.partial()) return false;
-  const auto is_searched = [&](const IndexColumn& part) {
-    return IsOfTextSearch(TypeOfPart(table, part).id);
-  };
-  const std::string_view method = MethodOf(index).name;
-  return method == "gin" || (method == "gist" && std::ranges::any_of(index.columns, is_searched));
-}
-
 void ReplaceInverted(const TableDescriptor& table, const IndexDescriptor& index, const Row& old_row,
                      const Row& new_row, std::vector<kv::Key>* removed,
                      std::vector<std::pair<kv::Key, std::string>>* puts) {

@@ -54,9 +54,6 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
                                    size_t column, std::string_view op, const Datum& value,
                                    const FunctionHost* session);
 
-// Returns whether this is a GIN index without entries, as releases up to 0.2 make them.
-bool IsUnfilledInverted(const TableDescriptor& table, const IndexDescriptor& index);
-
 // Appends the entries of an inverted index in which two versions of a row differ.
 void ReplaceInverted(const TableDescriptor& table, const IndexDescriptor& index, const Row& old_row,
                      const Row& new_row, std::vector<kv::Key>* removed,

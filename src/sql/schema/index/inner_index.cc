@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "sql/catalog/rows/index_method.h"
-#include "sql/catalog/rows/inverted_index.h"
+#include "sql/catalog/upgrade/old_spellings.h"
 #include "sql/schema/index/vector_definition.h"
 #include "sql/schema/statements.h"
 #include "sql/types/added_types.h"
@@ -96,7 +96,7 @@ SqlStatus CheckIndexesOver(const TableDescriptor& table, const ColumnDescriptor&
       if (part.column_id != column.id) continue;
       if (IsVectorMethod(MethodOf(index).name)) {
         RETURN_IF_ERROR(VectorIndexClass(MethodOf(index).name, part.operator_class, column.type));
-      } else if (index.inverted || IsUnfilledInverted(table, index)) {
+      } else if (index.inverted || IsEmptyGinIndex(table, index)) {
         RETURN_IF_ERROR(InvertedClass(MethodOf(index).name, part.operator_class, column.type.id));
       } else {
         RETURN_IF_ERROR(CheckKeyType(column));

@@ -14,9 +14,8 @@
 #include "kv/api/txn_retries.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/dependencies.h"
-#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/sql_retries.h"
+#include "sql/catalog/upgrade/steps.h"
 #include "sql/services/cluster_format.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/settings/settings_table.h"
@@ -59,21 +58,6 @@ SqlResult<std::optional<std::string>> ValueToStore(const SettingDefinition& defi
   return std::optional(std::move(text));
 }
 
-// A node of release 0.4 would not read the level, and its sessions would begin with another one.
-Task<SqlStatus> CheckAllReadLevel(const std::vector<Change>* changes,
-                                  const SessionServices* services) {
-  const bool sets_level = std::ranges::any_of(*changes, [](const Change& change) {
-    return change.setting == &kv::kDefaultIsolation && change.value.has_value();
-  });
-  if (!sets_level) co_return SqlStatus();
-  CO_ASSIGN_OR_RETURN(
-      const bool has_format,
-      co_await ReadHasFormat(services->db, services->cluster_settings, kv::ClusterFormat::kEighth));
-  if (has_format) co_return SqlStatus();
-  co_return errors::Make("55000", "the cluster's isolation level needs a finalized upgrade")
-      .WithHint("Run steno cluster finalize, or use ALTER DATABASE.");
-}
-
 SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter) {
   std::vector<Change> changes;
   if (alter.name.empty()) {
@@ -93,60 +77,35 @@ SqlResult<std::vector<Change>> ChangesOf(const ast::AlterSystemStatement& alter)
     return changes;
   }
   if (definition->cluster == nullptr) return NotOfTheCluster(definition->name);
-  const std::string newest = std::to_string(kv::kFormat.highest);
-  const std::string value = alter.values.size() == 1 ? alter.values[0].text : "";
-  // Scripts written for releases 0.2 to 0.4 name their formats.
-  const bool is_released = value == "5" || value == "6" || value == "7";
-  if (definition->cluster == &kv::kFormat && value != newest && !is_released) {
-    // What is written already cannot be taken back.
-    return errors::InvalidParameterValue(definition->name + " can only be set to " + newest);
-  }
   Change& change = changes.emplace_back(definition->cluster);
   ASSIGN_OR_RETURN(change.value, ValueToStore(*definition, alter));
   return changes;
 }
 
-// 55000 where a node may not read the newest format, which is about to be written.
-SqlStatus CheckAllUpdated(const std::vector<Change>& changes, const SessionServices& services) {
-  const bool raises = std::ranges::any_of(
-      changes, [](const Change& change) { return change.setting == &kv::kFormat; });
-  if (!raises || services.cluster_view == nullptr) return {};
-  const std::vector<uint32_t> nodes = services.cluster_view->NotUpdated();
-  if (nodes.empty()) return {};
-  return errors::Make("55000", "node " + std::to_string(nodes[0]) +
-                                   " is of an earlier release, or does not answer")
+// Returns whether `alter`, which names steno.format, has to finalize the cluster.
+Task<SqlResult<bool>> CheckFormatChange(const ast::AlterSystemStatement* alter,
+                                        const SessionServices* services) {
+  CO_ASSIGN_OR_RETURN(const ClusterFormat current,
+                      co_await ReadFormat(services->db, services->cluster_settings));
+  const std::string value = alter->values.size() == 1 ? alter->values[0].text : "";
+  if (value == std::to_string(static_cast<int64_t>(current))) co_return false;
+  if (const std::string newest = std::to_string(kv::kFormat.highest); value != newest) {
+    // What is written already cannot be taken back.
+    co_return errors::InvalidParameterValue("steno.format can only be set to " + newest);
+  }
+  if (services->cluster_view == nullptr) co_return true;
+  const std::vector<uint32_t> nodes = services->cluster_view->NotUpdated();
+  if (nodes.empty()) co_return true;
+  co_return errors::Make(
+      "55000", "node " + std::to_string(nodes[0]) + " is of an earlier release, or does not answer")
       .WithHint("Update it first, or take it out by steno node decommission.");
 }
 
-// Keeps the stored format if it is at least the one in `change`, and updates the change.
-Task<kv::KvResult<bool>> RaiseFormat(kv::Txn* txn, Change* change) {
-  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
-  CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
-  int64_t before = 0;
-  int64_t after = 0;
-  CHECK(absl::SimpleAtoi(change->value.value_or(""), &after));
-  if (absl::SimpleAtoi(stored.value.value_or(""), &before) && after <= before) {
-    // Before format 8, the version of the key tells which names are older than the format.
-    change->value = stored.value;
-    co_return false;
-  }
-  if (kv::HasFormat(after, ClusterFormat::kEighth)) {
-    NameFormats names;
-    const auto taken = co_await names.TakeAll(txn);
-    if (!taken.has_value()) co_return taken.error();
-    names.Record(ClusterFormat{after}, txn);
-    const auto completed = co_await CompleteDependencies(txn);
-    if (!completed.has_value()) co_return completed.error();
-  }
-  txn->Put(key, std::to_string(after));
-  co_return true;
-}
-
-Task<kv::KvResult<bool>> WriteChanges(std::vector<Change>* changes, kv::Txn* txn) {
-  for (Change& change : *changes) {
+Task<kv::KvResult<bool>> WriteChanges(const std::vector<Change>* changes, kv::Txn* txn) {
+  for (const Change& change : *changes) {
     kv::Key key = kv::keys::Setting(change.setting->name);
     if (change.setting == &kv::kFormat) {
-      const auto raised = co_await RaiseFormat(txn, &change);
+      const auto raised = co_await RaiseFormatIfBelow(kNewestFormat, txn);
       if (!raised.has_value()) co_return raised.error();
     } else if (change.value.has_value()) {
       txn->Put(std::move(key), *change.value);
@@ -157,7 +116,7 @@ Task<kv::KvResult<bool>> WriteChanges(std::vector<Change>* changes, kv::Txn* txn
   co_return true;
 }
 
-Task<SqlStatus> CommitChanges(kv::Db* db, std::vector<Change>* changes,
+Task<SqlStatus> CommitChanges(kv::Db* db, const std::vector<Change>* changes,
                               SessionCoordination* coordination) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "ALTER SYSTEM"});
   const auto written = co_await WriteChanges(changes, txn.get());
@@ -174,19 +133,16 @@ Task<SqlStatus> RunAlterSystem(const ast::AlterSystemStatement* alter, const Sta
   SqlStatus allowed =
       co_await identity->CheckSuperuser("must be superuser to execute ALTER SYSTEM command");
   CO_RETURN_IF_ERROR(allowed);
-  CO_ASSIGN_OR_RETURN(std::vector<Change> changes, ChangesOf(*alter));
-  CO_RETURN_IF_ERROR(CheckAllUpdated(changes, *services));
-  CO_RETURN_IF_ERROR(co_await CheckAllReadLevel(&changes, services));
-  const std::optional<std::string> asked = changes[0].value;
+  if (const SettingDefinition* const definition = FindSettingDefinition(alter->name);
+      definition != nullptr && definition->cluster == &kv::kFormat) {
+    CO_ASSIGN_OR_RETURN(const bool finalizes, co_await CheckFormatChange(alter, services));
+    if (!finalizes) co_return SqlStatus();
+  }
+  CO_ASSIGN_OR_RETURN(const std::vector<Change> changes, ChangesOf(*alter));
   for (kv::TxnRetries retries;;) {
     SqlStatus written = co_await CommitChanges(services->db, &changes, coordination);
     if (written.has_value()) break;
     if (!co_await retries.After(RetryKindOf(written.error()))) co_return written;
-  }
-  if (changes[0].value != asked) {
-    notices->Send(
-        call->out, "NOTICE",
-        errors::Make("00000", "the cluster already has format " + changes[0].value.value_or("")));
   }
   // The other nodes hear of it in a moment.
   for (const Change& change : changes) {

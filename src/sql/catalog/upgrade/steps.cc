@@ -1,0 +1,128 @@
+#include "sql/catalog/upgrade/steps.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "absl/strings/numbers.h"
+#include "base/check.h"
+#include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
+#include "kv/api/keys.h"
+#include "kv/api/placement_records.h"
+#include "sql/catalog/dependencies.h"
+#include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/rows/index_build.h"
+#include "sql/catalog/upgrade/old_spellings.h"
+
+namespace steno::sql {
+namespace {
+
+Task<kv::KvResult<bool>> RecordAgesOfNames(kv::Txn* txn, CatalogUpgrade upgrade) {
+  if (upgrade.restored_names != nullptr) {
+    upgrade.restored_names->Record(upgrade.to, txn);
+    co_return true;
+  }
+  NameFormats names;
+  CO_RETURN_IF_ERROR(co_await names.TakeAll(txn));
+  names.Record(upgrade.to, txn);
+  co_return true;
+}
+
+// Releases before 0.5 stored only some of the entries.
+Task<kv::KvResult<bool>> AddMissingDependencies(kv::Txn* txn, CatalogUpgrade) {
+  return PutMissingDependencies(txn);
+}
+
+// Turns the empty GIN indexes into inverted ones that are not read yet, and records builds that any
+// node may take up.
+void ScheduleGinBuildsOf(const TableDescriptor& before, kv::Txn* txn) {
+  TableDescriptor table = before;
+  for (IndexDescriptor& index : table.indexes) {
+    if (!IsEmptyGinIndex(table, index)) continue;
+    index.inverted = true;
+    index.predicate_column = 0;
+    index.state = ElementState::kWriteOnly;
+    const IndexBuild build = {
+        .database = table.database_id, .table = table.id, .index = index.oid, .user = table.owner};
+    txn->Put(IndexBuildKey(build), EncodeIndexBuild(build));
+  }
+  DropUnusedComputed(&table);
+  ++table.version;
+  PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
+}
+
+Task<kv::KvResult<bool>> ScheduleGinBuilds(kv::Txn* txn, CatalogUpgrade) {
+  std::vector<TableDescriptor> tables;
+  std::function<void(kv::KeyView, std::string_view)> visit = [&tables](kv::KeyView,
+                                                                       std::string_view bytes) {
+    std::optional<Descriptor> descriptor = DecodeDescriptor(bytes);
+    auto* const table =
+        descriptor.has_value() ? std::get_if<TableDescriptor>(&*descriptor) : nullptr;
+    if (table == nullptr) return;
+    const auto is_empty = [table](const IndexDescriptor& i) { return IsEmptyGinIndex(*table, i); };
+    if (std::ranges::any_of(table->indexes, is_empty)) tables.push_back(std::move(*table));
+  };
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, kv::keys::Descriptors(), std::move(visit)));
+  for (const TableDescriptor& table : tables) ScheduleGinBuildsOf(table, txn);
+  co_return true;
+}
+
+struct UpgradeStep {
+  Task<kv::KvResult<bool>> (*run)(kv::Txn* txn, CatalogUpgrade upgrade);
+  // Every catalog of this format has had the step.
+  ClusterFormat leads_to;
+  // The first format that can store what it writes. If that is an earlier one, a restore into a
+  // cluster that is not finalized runs the step too.
+  ClusterFormat needs = leads_to;
+};
+
+// In the order in which they run.
+constexpr UpgradeStep kUpgradeSteps[] = {
+    // Each format needs it anew. It is first because it reads the versions of the catalog's keys.
+    {.run = RecordAgesOfNames, .leads_to = kNewestFormat, .needs = ClusterFormat::kEighth},
+    {.run = AddMissingDependencies, .leads_to = ClusterFormat::kEighth},
+    // Release 0.5 schedules them only minutes after it has restored an older backup.
+    {.run = ScheduleGinBuilds, .leads_to = ClusterFormat::kNinth, .needs = ClusterFormat::kEighth},
+};
+
+}  // namespace
+
+Task<kv::KvResult<bool>> RunUpgradeSteps(kv::Txn* txn, CatalogUpgrade upgrade) {
+  CHECK(upgrade.to >= upgrade.from && upgrade.to >= kOldestServedFormat);
+  for (const UpgradeStep& step : kUpgradeSteps) {
+    if (upgrade.from >= step.leads_to || upgrade.to < step.needs) continue;
+    CO_RETURN_IF_ERROR(co_await step.run(txn, upgrade));
+  }
+  co_return true;
+}
+
+Task<kv::KvResult<ClusterFormat>> ReadStoredFormat(kv::Txn* txn) {
+  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
+  CO_ASSIGN_OR_RETURN(const kv::GetResult stored, co_await txn->Get(key, {}));
+  // Release 0.1 has no such setting.
+  auto format = static_cast<int64_t>(ClusterFormat::kFirst);
+  if (stored.value.has_value() && !absl::SimpleAtoi(*stored.value, &format)) {
+    co_return kv::Error{.kind = kv::ErrorKind::kInternal,
+                        .message = "the setting steno.format is not a number",
+                        .key = key};
+  }
+  co_return ClusterFormat{format};
+}
+
+Task<kv::KvResult<bool>> RaiseFormatIfBelow(ClusterFormat limit, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const ClusterFormat stored, co_await ReadStoredFormat(txn));
+  if (stored >= limit) co_return false;
+  const CatalogUpgrade upgrade{.from = stored, .to = kNewestFormat};
+  CO_RETURN_IF_ERROR(co_await RunUpgradeSteps(txn, upgrade));
+  txn->Put(kv::keys::Setting(kv::kFormat.name), std::to_string(static_cast<int64_t>(upgrade.to)));
+  co_return true;
+}
+
+}  // namespace steno::sql

@@ -181,8 +181,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
                                                                       seams_.clock->MonotonicNs(),
                                                                       messenger_->Peers());
                                    }},
-      [this] { return access_->NotUpdated(); }, &clock_.clock(), seams_.executor,
-      options_.max_offset_us);
+      &clock_.clock(), seams_.executor, options_.max_offset_us);
   absl::MutexLock lock(&mu_);
   nodes_.insert(options_.id);
 }

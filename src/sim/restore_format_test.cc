@@ -42,12 +42,9 @@ TEST_F(RestoreBeforeFinalizing, RefusesABackupOfALaterRelease) {
   EXPECT_THAT(Offer(kv::kFormat.highest + 1), testing::HasSubstr("needs a later release"));
 }
 
-TEST_F(RestoreBeforeFinalizing, TakesANewerFormatOnlyIfAllNodesAreKnownToReadIt) {
-  cluster_.Crash(2, CrashKind::kProcess);
-  EXPECT_THAT(Offer(kv::kFormat.highest), testing::HasSubstr("node 3 runs an earlier release"));
+TEST_F(RestoreBeforeFinalizing, RefusesABackupOfTheNextFormat) {
+  EXPECT_THAT(Offer(kv::kFormat.highest), testing::HasSubstr("steno cluster finalize"));
   EXPECT_EQ(Offer(kv::kFormat.highest - 1), "OK");
-  cluster_.Restart(2);
-  EXPECT_EQ(Offer(kv::kFormat.highest), "OK");
 }
 
 }  // namespace

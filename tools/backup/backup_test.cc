@@ -15,7 +15,6 @@
 #include "backup/retention.h"
 #include "backup/take.h"
 #include "base/rng.h"
-#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/rows/table_stats.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -25,14 +24,6 @@ namespace steno::backup {
 namespace {
 
 namespace fs = std::filesystem;
-
-TEST_F(BackupTest, SendsNothingToNodesThatCannotReadItsFormat) {
-  cluster_.Put(kv::keys::Setting(kv::kFormat.name), 10, "8");
-  ASSERT_TRUE(Take(50, false).ok());
-  EXPECT_TRUE(absl::IsFailedPrecondition(Restore(std::nullopt, {.format_max = 7}).status()));
-  EXPECT_EQ(largest_message_, 0U);
-  EXPECT_TRUE(Restore(std::nullopt, {.format_max = 8}).ok());
-}
 
 TEST_F(BackupTest, RestoresAsManyKeysAsThereAre) {
   const kv::Key keys = kv::keys::TableSpan(sql::KeysTable()->key_id()).start;

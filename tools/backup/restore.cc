@@ -7,12 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/numbers.h"
-#include "absl/strings/str_cat.h"
 #include "backup/counter_repair.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
-#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -56,8 +53,6 @@ class Restorer {
     // Keys are there at once, so they come with the catalog.
     if (keys_.Contains(version.key)) return AddToCatalog(version);
     if (!is_row) {
-      if (version.key == kv::keys::Setting(kv::kFormat.name))
-        RETURN_IF_ERROR(CheckFormat(*version.value));
       // Descriptors stand before the rows.
       const kv::Span descriptors = kv::keys::Descriptors();
       if (descriptors.Contains(version.key)) AddObject(version);
@@ -96,17 +91,6 @@ class Restorer {
       }
     }
     return SendRows();
-  }
-
-  absl::Status CheckFormat(std::string_view text) const {
-    int64_t format = 0;
-    if (!absl::SimpleAtoi(std::string(text), &format)) {
-      return absl::DataLossError("the backup's steno.format is not a number");
-    }
-    if (format <= options_.format_max) return absl::OkStatus();
-    return absl::FailedPreconditionError(absl::StrCat(
-        "the backup has cluster format ", format, ", but a node of this cluster reads only format ",
-        options_.format_max, ": upgrade the cluster first"));
   }
 
   absl::Status AddTablespace(kv::KeyVersion version) {

@@ -21,7 +21,6 @@ using Target = std::function<absl::Status(std::string versions, bool last)>;
 struct RestoreOptions {
   // If not empty, the tables of all other databases stay empty.
   std::string database = {};
-  int64_t format_max = INT64_MAX;
   // The tablespaces are restored without `home`, `survive`, `regions` and `local_reads`.
   bool ignores_placement = false;
   // Unless null, it receives the stored tablespaces as the backup has them.
@@ -30,8 +29,7 @@ struct RestoreOptions {
   std::vector<std::string>* remarks = nullptr;
 };
 
-// NotFound if the backup lacks the database. FailedPrecondition, before any rows are sent, if its
-// cluster format is above `format_max`.
+// NotFound if the backup lacks the database.
 absl::Status RestoreBackup(Place* place, const Chain& chain, const Target& target,
                            const std::function<void(int64_t bytes)>& on_bytes,
                            const RestoreOptions& options = {});

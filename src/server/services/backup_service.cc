@@ -33,12 +33,12 @@
 #include "server/services/restored_catalog.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/dependencies.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/upgrade/steps.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/cron/installation.h"
 #include "sql/services/cluster_format.h"
@@ -207,14 +207,43 @@ Task<absl::Status> StoreInNewCluster(RestoredTablespaces* tablespaces, int64_t a
   co_return committed.has_value() ? absl::OkStatus() : ToStatus(committed.error());
 }
 
-// A backup of an older format lacks dependency entries that a finalized cluster relies on.
-Task<absl::Status> CompleteOlderCatalog(kv::Db* db, kv::Txn* txn) {
+// The steps would otherwise run for a format that the migration is about to raise.
+Task<absl::Status> CheckMigrated(kv::Txn* txn) {
+  const auto format = co_await sql::ReadStoredFormat(txn);
+  if (!format.has_value()) co_return ToStatus(format.error());
+  if (*format >= kOldestServedFormat) co_return absl::OkStatus();
+  co_return absl::UnavailableError("the cluster has yet to migrate its catalog");
+}
+
+// Returns the format that a backup states, unless the cluster has not reached it.
+Task<absl::StatusOr<ClusterFormat>> AdmitFormat(kv::Db* db, std::string text) {
+  int64_t format = 0;
+  if (!absl::SimpleAtoi(text, &format)) {
+    co_return absl::DataLossError("the backup's steno.format is not a number");
+  }
+  const std::string has = absl::StrCat("the backup has cluster format ", format);
+  if (format > kv::kFormat.highest) {
+    co_return absl::FailedPreconditionError(has + ", which needs a later release");
+  }
   const kv::ClusterSettings unknown;
-  const auto finalized = co_await sql::ReadHasFormat(db, &unknown, kv::ClusterFormat::kEighth);
-  if (!finalized.has_value()) co_return ToStatus(finalized.error());
-  if (!*finalized) co_return absl::OkStatus();
-  const auto completed = co_await sql::CompleteDependencies(txn);
-  co_return completed.has_value() ? absl::OkStatus() : ToStatus(completed.error());
+  const auto reached = co_await sql::ReadHasFormat(db, &unknown, ClusterFormat{format});
+  if (!reached.has_value()) co_return ToStatus(reached.error());
+  if (*reached) co_return ClusterFormat{format};
+  co_return absl::FailedPreconditionError(
+      has + ": upgrade all nodes of this cluster, then run \"steno cluster finalize\"");
+}
+
+// Reading the cluster's format fails the commit if the cluster is finalized meanwhile.
+Task<absl::Status> UpgradeRestoredCatalog(kv::Txn* txn, ClusterFormat of_backup,
+                                          const sql::NameFormats* names) {
+  const auto of_cluster = co_await sql::ReadFormatIn(txn);
+  if (!of_cluster.has_value()) co_return ToStatus(of_cluster.error());
+  if (*of_cluster < of_backup) {
+    co_return absl::FailedPreconditionError("the cluster was finalized meanwhile: run it again");
+  }
+  const sql::CatalogUpgrade upgrade{.from = of_backup, .to = *of_cluster, .restored_names = names};
+  const auto upgraded = co_await sql::RunUpgradeSteps(txn, upgrade);
+  co_return upgraded.has_value() ? absl::OkStatus() : ToStatus(upgraded.error());
 }
 
 // An interrupted restore has left rows, which a backup of another time may lack.
@@ -253,11 +282,6 @@ Task<absl::Status> AdmitLargeObjects(kv::Db* db, const std::vector<kv::Key>* key
 Task<absl::StatusOr<uint32_t>> ReserveTableIds(kv::Db* db, uint32_t count) {
   const auto first = co_await sql::AllocateDescriptorIds(db, count);
   if (!first.has_value()) co_return absl::UnavailableError(first.error().message);
-  // A node of an earlier release could finish another attempt without claiming the load.
-  const kv::ClusterSettings unknown;
-  const auto records = co_await sql::ReadHasFormat(db, &unknown, kv::ClusterFormat::kBoundRoutines);
-  if (!records.has_value()) co_return absl::UnavailableError(records.error().message);
-  if (!*records) co_return *first;
   const kv::Span tables{kv::keys::TableSpan(kv::keys::InDefaultTablespace(*first)).start,
                         kv::keys::TableSpan(kv::keys::InDefaultTablespace(*first + count)).start};
   const auto recorded = co_await sql::RecordLoad(db, sql::kRestoreLoad, tables);
@@ -476,7 +500,8 @@ Task<absl::Status> BackupService::BeginRestore(uint64_t client) {
   std::unique_ptr<kv::Txn> txn = db_->Begin({.label = "restore"});
   const auto attempt = co_await NextRestoreAttempt(txn.get());
   if (!attempt.has_value()) co_return ToStatus(attempt.error());
-  absl::Status is_new = co_await CheckNew(txn.get());
+  absl::Status is_new = co_await CheckMigrated(txn.get());
+  if (is_new.ok()) is_new = co_await CheckNew(txn.get());
   if (!is_new.ok()) {
     co_await txn->Rollback();
     co_return is_new;
@@ -513,14 +538,6 @@ Task<absl::Status> BackupService::StoreTablespaces(std::string versions, Restori
     CO_RETURN_IF_ERROR(tablespaces.Take(version.value.value_or("")));
   }
   if (reader.damaged()) co_return absl::InvalidArgumentError("the versions are damaged");
-  const kv::ClusterSettings unknown;
-  const auto finalized = co_await sql::ReadHasFormat(db_, &unknown, kv::ClusterFormat::kEighth);
-  if (!finalized.has_value()) co_return ToStatus(finalized.error());
-  if (!*finalized) {
-    co_return absl::FailedPreconditionError(
-        "the backup has tablespaces, which need cluster format 8: upgrade all nodes, then run "
-        "\"steno cluster finalize\"");
-  }
   const sql::SqlStatus found = co_await tablespaces.FindNodes(db_);
   if (!found.has_value()) co_return ToStatus(found.error());
   CO_RETURN_IF_ERROR(co_await KeepIdsFree(tablespaces.last_id()));
@@ -565,7 +582,7 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
     restoring->names.Take(version.key, *version.value, version.ts);
     if (version.key == kv::keys::Setting(kv::kFormat.name)) {
       const std::string format(*version.value);
-      CO_RETURN_IF_ERROR(co_await TakeFormat(format, restoring->txn.get()));
+      CO_ASSIGN_OR_RETURN(restoring->format, co_await AdmitFormat(db_, format));
     } else if (IsRestored(version.key) || IsLastingKey(version)) {
       restoring->txn->Put(kv::Key(version.key), std::string(*version.value));
     }
@@ -592,32 +609,6 @@ Task<absl::Status> BackupService::TakeVersions(std::string versions, Restoring* 
   co_await txn->Rollback();
   if (written.has_value()) written = co_await ConfirmRestoreAttempt(db_, restoring->attempt);
   co_return written.has_value() ? absl::OkStatus() : ToStatus(written.error());
-}
-
-Task<absl::Status> BackupService::TakeFormat(std::string text, kv::Txn* txn) {
-  int64_t format = 0;
-  if (!absl::SimpleAtoi(text, &format)) {
-    co_return absl::DataLossError("the backup's steno.format is not a number");
-  }
-  const std::string has = absl::StrCat("the backup has cluster format ", format);
-  if (format > kv::kFormat.highest) {
-    co_return absl::FailedPreconditionError(has + ", which needs a later release");
-  }
-  const kv::ClusterSettings unknown;
-  const auto reached = co_await sql::ReadHasFormat(db_, &unknown, kv::ClusterFormat{format});
-  if (!reached.has_value()) co_return ToStatus(reached.error());
-  if (*reached) co_return absl::OkStatus();
-  if (const std::vector<uint32_t> nodes = not_upgraded_(); !nodes.empty()) {
-    co_return absl::FailedPreconditionError(
-        absl::StrCat(has, ", but node ", nodes[0],
-                     " runs an earlier release or does not answer: upgrade it first"));
-  }
-  // The read fails the commit if the cluster is finalized meanwhile.
-  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
-  const auto read = co_await txn->Get(key, {});
-  if (!read.has_value()) co_return ToStatus(read.error());
-  txn->Put(key, std::move(text));
-  co_return absl::OkStatus();
 }
 
 Task<absl::Status> BackupService::KeepIdsFree(uint64_t table) {
@@ -656,9 +647,7 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
   if (!skipped.has_value()) co_return ToStatus(skipped.error());
   const sql::SqlStatus kept = co_await KeepNotedLargeObjects(db_, txn);
   if (!kept.has_value()) co_return ToStatus(kept.error());
-  CO_RETURN_IF_ERROR(co_await CompleteOlderCatalog(db_, txn));
-  const auto keeps_names = co_await KeepNameFormats(txn, &restoring->names);
-  if (!keeps_names.has_value()) co_return ToStatus(keeps_names.error());
+  CO_RETURN_IF_ERROR(co_await UpgradeRestoredCatalog(txn, restoring->format, &restoring->names));
   const auto reset = co_await ResetOwnSettings(txn);
   if (!reset.has_value()) co_return ToStatus(reset.error());
   const auto paused_jobs = co_await sql::cron::PauseJobs(txn);
@@ -678,11 +667,6 @@ Task<absl::Status> BackupService::FinishRestore(Restoring* restoring,
                        absl::StrJoin(*reset, ", "));
   }
   if (*paused_jobs) remarks->emplace_back(sql::kCronPausedRemark);
-  if (!*keeps_names) {
-    remarks->emplace_back(
-        "this cluster is not finalized, so objects from before release 0.4 hide the built-in ones "
-        "of that release only for their owners");
-  }
   if (!roles->empty()) {
     remarks->push_back("the backup's roles have replaced those of this cluster: " +
                        absl::StrJoin(*roles, ", "));

@@ -59,16 +59,12 @@ class BackupService {
     std::function<kv::Timestamp()> of_reachable;
   };
 
-  // Returns the nodes that may not read the newest cluster format.
-  using NotUpgraded = std::function<std::vector<uint32_t>()>;
-
   // All pointers outlive it. It is destroyed the way a TaskScope is.
-  BackupService(kv::Db* db, kv::Exporter* exporter, OpenReads open_reads, NotUpgraded not_upgraded,
-                const Clock* clock, Executor* executor, int64_t max_offset_us)
+  BackupService(kv::Db* db, kv::Exporter* exporter, OpenReads open_reads, const Clock* clock,
+                Executor* executor, int64_t max_offset_us)
       : db_(db),
         exporter_(exporter),
         open_reads_(std::move(open_reads)),
-        not_upgraded_(std::move(not_upgraded)),
         clock_(clock),
         executor_(executor),
         max_offset_us_(max_offset_us) {}
@@ -105,6 +101,7 @@ class BackupService {
     uint64_t client = 0;
     int64_t attempt = 0;  // see restore_attempts.h
     BackupIds ids;
+    ClusterFormat format = ClusterFormat::kFirst;  // of the backup
     sql::NameFormats names;
     std::set<kv::Key> own_large_objects;
     RestoredTablespaces tablespaces;
@@ -118,8 +115,6 @@ class BackupService {
   Task<absl::Status> PlaceTablespaces(std::string versions, Restoring* restoring);
   Task<absl::Status> TakeVersions(std::string versions, Restoring* restoring);
   Task<absl::Status> FinishRestore(Restoring* restoring, std::vector<std::string>* remarks);
-  // Raises the cluster's format to the backup's, if every node can read that. Never lowers it.
-  Task<absl::Status> TakeFormat(std::string text, kv::Txn* txn);
   // No table that is made from now on gets an id up to this one.
   Task<absl::Status> KeepIdsFree(uint64_t table);
   void KeepExpiring() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -140,7 +135,6 @@ class BackupService {
   kv::Db* const db_;
   kv::Exporter* const exporter_;
   const OpenReads open_reads_;
-  const NotUpgraded not_upgraded_;
   const Clock* const clock_;
   Executor* const executor_;
   const int64_t max_offset_us_;

@@ -7,11 +7,9 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/numbers.h"
 #include "base/bytes.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
-#include "kv/api/cluster_formats.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "kv/api/load_keys.h"
@@ -153,25 +151,6 @@ Task<sql::SqlStatus> KeepNotedLargeObjects(kv::Db* db, kv::Txn* txn) {
   co_await reader->Rollback();
   if (!scanned.has_value()) co_return sql::FromKvError(scanned.error());
   co_return sql::SqlStatus();
-}
-
-Task<sql::SqlResult<bool>> KeepNameFormats(kv::Txn* txn, const sql::NameFormats* names) {
-  const kv::Key key = kv::keys::Setting(kv::kFormat.name);
-  const auto stored = co_await txn->Get(key, {});
-  if (!stored.has_value()) co_return sql::FromKvError(stored.error());
-  int64_t format = kv::kFormat.default_value;
-  if (stored->value.has_value() && !absl::SimpleAtoi(*stored->value, &format)) {
-    co_return sql::errors::DataCorrupted("the setting steno.format is not a number");
-  }
-  if (kv::HasFormat(format, ClusterFormat::kEighth)) {
-    names->Record(ClusterFormat{format}, txn);
-    co_return true;
-  }
-  if (!kv::HasFormat(format, ClusterFormat::kBoundRoutines)) co_return true;
-  // The names share one version. They count as old if the setting has it too.
-  const size_t older = names->CountOlder(ClusterFormat::kBoundRoutines);
-  if (older == names->size()) txn->Put(key, std::to_string(format));
-  co_return older == 0 || older == names->size();
 }
 
 Task<sql::SqlStatus> DeleteOwnCatalog(kv::Txn* txn) {

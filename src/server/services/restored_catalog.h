@@ -8,7 +8,6 @@
 
 #include "kv/api/txn.h"
 #include "runtime/task.h"
-#include "sql/catalog/objects/name_formats.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::server {
@@ -39,9 +38,5 @@ Task<sql::SqlStatus> KeepNotedLargeObjects(kv::Db* db, kv::Txn* txn);
 
 // The cluster's own large objects would otherwise refer to unrelated roles of the backup.
 Task<sql::SqlStatus> GiveLargeObjectsToRoot(kv::Txn* txn, const std::set<kv::Key>* keys);
-
-// Keeps the ages of the backup's names, as far as the cluster's format can store them. Returns
-// false if old names will count as new ones.
-Task<sql::SqlResult<bool>> KeepNameFormats(kv::Txn* txn, const sql::NameFormats* names);
 
 }  // namespace steno::server

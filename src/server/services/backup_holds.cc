@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/strings/numbers.h"
-#include "base/status_macros.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/services/dropped_rows.h"
@@ -40,12 +39,10 @@ void RenewBackupHold(kv::Txn* txn, kv::Timestamp backup, int64_t until_us) {
 Task<kv::KvResult<bool>> ReleaseBackupHold(kv::Timestamp backup, int64_t now_us, kv::Txn* txn) {
   const kv::Key own = HoldKeyOf(backup);
   std::vector<kv::Key> ended;
-  int64_t of_all_us = 0;
   int64_t of_others_us = 0;
   std::function<void(kv::KeyView, std::string_view)> visit = [&](kv::KeyView key,
                                                                  std::string_view value) {
     const int64_t until_us = HeldUntilUs(value);
-    of_all_us = std::max(of_all_us, until_us);
     if (key == own || until_us <= now_us) {
       ended.emplace_back(key);
     } else {
@@ -54,12 +51,8 @@ Task<kv::KvResult<bool>> ReleaseBackupHold(kv::Timestamp backup, int64_t now_us,
   };
   const auto scanned = co_await kv::ScanAll(txn, BackupHolds(), std::move(visit));
   if (!scanned.has_value()) co_return scanned.error();
-  CO_ASSIGN_OR_RETURN(const kv::GetResult latest, co_await txn->Get(sql::BackupHoldKey(), {}));
   for (kv::Key& key : ended) txn->Delete(std::move(key));
-  // A later time is that of a backup through a node of release 0.4.
-  if (HeldUntilUs(latest.value.value_or("")) <= of_all_us) {
-    txn->Put(sql::BackupHoldKey(), std::to_string(of_others_us));
-  }
+  txn->Put(sql::BackupHoldKey(), std::to_string(of_others_us));
   co_return true;
 }
 

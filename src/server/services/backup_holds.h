@@ -1,7 +1,7 @@
 // Holds keep dropped rows from being cleared while backups read them.
 //
 // Each running backup has a key with the time until which it holds. sql::BackupHoldKey() has the
-// latest of these times, and is the only one that nodes up to release 0.4 know.
+// latest of these times, and is the one that is read before rows are cleared.
 #pragma once
 
 #include <cstdint>

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/log.h"
-#include "kv/api/cluster_formats.h"
 #include "runtime/run_on.h"
 
 namespace steno::server {
@@ -75,7 +74,7 @@ int64_t BackupScheduler::HeartbeatEveryUs() const {
 
 Task<void> BackupScheduler::Watch() {
   for (;;) {
-    if (kv::HasFormat(*options_.settings, kv::ClusterFormat::kEighth)) {
+    if (options_.settings->known()) {
       const sql::SqlStatus status = co_await Step();
       if (!status.has_value()) reads_of_last_heartbeat_ = 0;
       absl::MutexLock lock(&mu_);
@@ -217,10 +216,7 @@ BackupStatus BackupScheduler::Status() const {
   BackupStatus status{.restorable_us = schedule.RestorableTo().wall_us(),
                       .overdue_us = schedule.OverdueUs(now_us, IntervalUs()),
                       .error = schedule.Error(now_us)};
-  if (options_.settings->known() &&
-      !kv::HasFormat(*options_.settings, kv::ClusterFormat::kEighth)) {
-    status.error = "the cluster takes no backups until you run steno cluster finalize";
-  } else if (!step_error_.empty()) {
+  if (!step_error_.empty()) {
     status.error = step_error_;
   } else if (schedule.config() != own) {
     status.error = DescribeDifference(own, schedule.config());

@@ -85,7 +85,6 @@ class RestorePointTest(unittest.TestCase):
 
     def test_a_sequence_that_is_behind_on_purpose_stays(self):
         self.node.sql("CREATE TABLE t (n serial); INSERT INTO t VALUES (1000)")
-        time.sleep(2)  # until the node has recorded its served time
         self.back_up()
         copy = self.new_node()
         self.restore(copy)

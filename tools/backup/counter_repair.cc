@@ -7,10 +7,11 @@
 #include <variant>
 
 #include "absl/numeric/int128.h"
+#include "absl/strings/numbers.h"
 #include "base/encoding.h"
+#include "kv/api/cluster_formats.h"
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
-#include "server/cluster/served_time.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/references.h"
@@ -94,8 +95,10 @@ void CounterRepair::Add(const kv::KeyVersion& version) {
     AddDescriptor(value);
   } else if (kv::keys::AllAccess().Contains(version.key)) {
     AddAccess(version);
-  } else if (version.key == server::ServedTime::Key()) {
-    raises_sequences_ = false;
+  } else if (version.key == kv::keys::Setting(kv::kFormat.name)) {
+    int64_t format = 0;
+    raises_sequences_ = !absl::SimpleAtoi(std::string(value), &format) ||
+                        !kv::HasFormat(format, ClusterFormat::kNinth);
   } else if (int64_t next = 0;
              kv::keys::IdCounters().Contains(version.key) && DecodeInt64(&value, &next)) {
     counters_[kv::Key(version.key)] = next;

@@ -8,7 +8,7 @@
 //   each sequence      the integer columns that take its values unchanged
 //
 // A sequence may also be behind on purpose, as after a yearly restart. So sequences stay as they
-// are if the backup has a record that only release 0.6 and later write.
+// are if the backup has cluster format 9 or later, at which no node of 0.5 runs.
 //
 // Large objects need nothing, because a new one skips the ids that are taken. Pure.
 #pragma once

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/encoding.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/id_counters.h"
-#include "server/cluster/served_time.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/stored_query.h"
@@ -131,10 +131,12 @@ TEST_F(CounterRepairTest, IgnoresTheValuesOfAnotherSite) {
   EXPECT_EQ(RaisedSequence(), 9);
 }
 
-TEST_F(CounterRepairTest, LeavesTheSequencesOfALaterRelease) {
-  backup_[server::ServedTime::Key()] = "";
+TEST_F(CounterRepairTest, LeavesSequencesFromFormat9On) {
   Insert(8, 2);
   SetSequence(7);
+  backup_[kv::keys::Setting(kv::kFormat.name)] = "8";
+  EXPECT_EQ(RaisedSequence(), 8);
+  backup_[kv::keys::Setting(kv::kFormat.name)] = "9";
   EXPECT_EQ(RaisedSequence(), 0);
 }
 

@@ -23,6 +23,7 @@
 #include "server/cluster/relay.h"
 #include "server/cluster/retention.h"
 #include "server/services/health_service.h"
+#include "server/services/migration.h"
 #include "server/services/monitor_service.h"
 #include "server/services/workers.h"
 #include "sql/catalog/bootstrap.h"
@@ -81,6 +82,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
       retention_(std::make_unique<Retention>(&clock_, &cluster_settings_)),
+      migration_(std::make_unique<Migration>(&cluster_settings_, options_.has_old_store)),
       published_{
           .goals = {std::string(kv::RegionOf(options_.locality)),
                     kv::keys::TableSpan(kv::keys::InDefaultTablespace(sql::kFirstUserId)).start}},
@@ -154,7 +156,8 @@ Node::Node(NodeOptions options, NodeSeams seams)
           .large_change_rows = options_.large_change_rows,
           .txn_locks_max = options_.thresholds.locks,
           .is_far_from_catalog = [this] { return db_->IsFarFromCatalog(); },
-          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); }});
+          .round_trip_us = [this] { return clock_monitor_.FarthestRoundTripUs(); },
+          .is_migrating = [this] { return migration_->is_pending(); }});
   inquiries_.SetAnswerer([this](std::string question, std::function<void(std::string)> reply) {
     Answer(std::move(question), std::move(reply));
   });
@@ -412,12 +415,14 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
         if (format > noted && seams_.on_format && seams_.on_format(format).ok()) noted = format;
       });
   watches_.Spawn(seams_.control_executor, RecordServedTime(db_.get(), &retention_->served()));
+  watches_.Spawn(seams_.executor, migration_->Run(db_.get()));
   watches_.Spawn(seams_.executor, registry_->Watch());
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();
   if (seams_.sources == nullptr) return;
   workers_ = std::make_unique<Workers>(
-      sessions_.get(), options_.id, [this] { return leaving_.load(); }, &seams_.rng);
+      sessions_.get(), options_.id, [this] { return leaving_.load() || migration_->is_pending(); },
+      &seams_.rng);
 }
 
 void Node::AddPeer(kv::NodeId peer) {
@@ -512,7 +517,7 @@ absl::Status Node::CheckHealth() {
   }
   const bool knows_leader = KnowsLeader();
   const int64_t unserved_ns = seams_.clock->MonotonicNs() - served_ns_;
-  if (knows_leader && unserved_ns <= kUnservedNsMax) return absl::OkStatus();
+  if (knows_leader && unserved_ns <= kUnservedNsMax) return migration_->CheckDone();
   RETURN_IF_ERROR(CheckClockBound());
   const int64_t reached_us = store_->clock_bound().ReachedUs();
   const int64_t wall_us = clock_.clock().WallUs();

@@ -61,6 +61,7 @@
 
 namespace steno::server {
 
+class Migration;
 class Relay;
 class Retention;
 class Workers;
@@ -131,6 +132,7 @@ struct NodeOptions {
   int connections_max = 0;  // likewise
   // What its statements and transactions may keep together.
   int64_t statement_memory_bytes = std::numeric_limits<int64_t>::max();
+  bool has_old_store = false;  // see Migration
   // If set, commits use these replication factors instead of the tables'. For the simulator.
   std::function<uint32_t(kv::KeyView)> factor_of = nullptr;
 };
@@ -228,6 +230,7 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   Inquiries inquiries_;
   kv::ClusterSettings cluster_settings_;
   const std::unique_ptr<Retention> retention_;
+  const std::unique_ptr<Migration> migration_;
   // What the planner publishes.
   struct {
     txn::ReplicationFactors factors{cluster::kReplicationFactor};

@@ -40,6 +40,7 @@
 #include "server/disk/replaced_store.h"
 #include "server/disk/spill_directory.h"
 #include "server/disk/unfinished_store.h"
+#include "server/disk/unmigrated_store.h"
 #include "server/disk_watch.h"
 #include "server/file_budget.h"
 #include "server/membership.h"
@@ -248,6 +249,9 @@ absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>
     ASSIGN_OR_RETURN(const auto replaced,
                      ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Find());
     if (!replaced.has_value()) RETURN_IF_ERROR(CheckComplete(options_.store_dir, stored->node_id));
+    if (stored->format_version < storage::kStoreFormatOfEighth) {
+      RETURN_IF_ERROR(MarkUnmigrated(options_.store_dir));
+    }
     // Before the first write, which may use any feature of format 8.
     RETURN_IF_ERROR(RaiseStoreFormat(storage::kStoreFormatOfEighth));
     if (replaced.has_value()) {
@@ -365,7 +369,11 @@ NodeSeams Server::Impl::MakeSeams() {
   seams.collector = threads_->collector.get();
   seams.rng = Rng::FromEntropy();
   seams.on_fatal = DieOfDisk;
-  seams.on_format = [this](int64_t format) { return RaiseStoreFormat(StoreFormatOf(format)); };
+  seams.on_format = [this](int64_t format) -> absl::Status {
+    if (!kv::HasFormat(format, kOldestServedFormat)) return absl::OkStatus();
+    RETURN_IF_ERROR(RaiseStoreFormat(StoreFormatOf(format)));
+    return MarkMigrated(options_.store_dir);
+  };
   seams.on_replica = [this](raft::ReplicaId id) -> absl::Status {
     return ReplacedStore(storage::PosixFileSystem(), options_.store_dir).Note(id);
   };
@@ -405,7 +413,8 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
                    .locality = options_.locality,
                    .system_id = Checksum(identity.cluster_id) >> 1,
                    .connections_max = files_->connections,
-                   .statement_memory_bytes = memory_.statements};
+                   .statement_memory_bytes = memory_.statements,
+                   .has_old_store = IsMarkedUnmigrated(options_.store_dir)};
   if (options_.small_thresholds) UseSmallThresholds(&node);
   node_ = std::make_unique<Node>(std::move(node), MakeSeams());
   monitor_->Attach(node_.get());

@@ -104,6 +104,7 @@ Executor* ControlExecutorOf(const SessionFactoryOptions& options) {
 
 SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFactoryOptions options)
     : connections_max_(options.connections_max),
+      is_migrating_(options.is_migrating),
       secret_(auth::RandomBytes(auth::kKeyBytes)),
       db_(std::make_unique<InterruptibleDb>(db, &scope_)),
       row_ids_(db_.get()),
@@ -167,10 +168,10 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .txn_locks_max = options.txn_locks_max},
       rng_(options.rng) {
   activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);
-  own_sessions_.Spawn(
-      options.executor,
-      WatchIndexBuilds(db, catalog, options.cluster_settings,
-                       [this](IndexBuild build) { return ContinueIndexBuild(std::move(build)); }));
+  own_sessions_.Spawn(options.executor,
+                      WatchIndexBuilds(db, is_migrating_, [this](IndexBuild build) {
+                        return ContinueIndexBuild(std::move(build));
+                      }));
   if (options.is_far_from_catalog != nullptr) {
     own_sessions_.Spawn(options.executor,
                         KeepLoginRecordsInUse(&services_, options.is_far_from_catalog));
@@ -272,6 +273,20 @@ static Task<bool> AwaitClusterSettings(const kv::ClusterSettings* settings, int6
   co_return true;
 }
 
+// It usually takes a moment, so a client waits before it is refused.
+static Task<SqlStatus> AwaitMigration(const std::function<bool()>* is_migrating) {
+  for (int64_t waited = 0; *is_migrating != nullptr && (*is_migrating)();
+       waited += kClusterSettingsPollNs) {
+    if (waited >= kClusterSettingsWaitNs) {
+      co_return errors::Make(sqlstate::kCannotConnectNow,
+                             "the catalog of an earlier release has yet to be migrated")
+          .WithHint("Start the other nodes with this release.");
+    }
+    co_await Sleep(kClusterSettingsPollNs);
+  }
+  co_return SqlStatus();
+}
+
 InitialSettings SessionFactoryImpl::KeepOrRecall(std::optional<InitialSettings> read) {
   absl::MutexLock lock(&mu_);
   if (read.has_value()) initial_settings_ = *std::move(read);
@@ -279,6 +294,7 @@ InitialSettings SessionFactoryImpl::KeepOrRecall(std::optional<InitialSettings> 
 }
 
 Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOptions options) {
+  CO_RETURN_IF_ERROR(co_await AwaitMigration(&is_migrating_));
   if (options.database.empty()) options.database = options.user;
   DatabaseDescriptor database{kDefaultDatabaseId, kDefaultDatabase};
   if (options.database != kDefaultDatabase) {

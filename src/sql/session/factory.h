@@ -58,6 +58,8 @@ struct SessionFactoryOptions {
   std::function<bool()> is_far_from_catalog = nullptr;
   // Returns the round trip to the farthest node. May be empty.
   std::function<int64_t()> round_trip_us = nullptr;
+  // While it returns true, no session opens (server/services/migration.h). May be empty.
+  std::function<bool()> is_migrating = nullptr;
 };
 
 // Sessions must be closed and destroyed before it. It is to be destroyed the way a TaskScope is.
@@ -97,6 +99,7 @@ class SessionFactoryImpl final : public SessionFactory {
   InitialSettings KeepOrRecall(std::optional<InitialSettings> read);
 
   const int connections_max_;
+  const std::function<bool()> is_migrating_;
   const std::string secret_;          // of a cluster that has none
   const std::unique_ptr<kv::Db> db_;  // an InterruptibleDb
   RowIds row_ids_;

@@ -1,0 +1,50 @@
+#include "server/services/migration.h"
+
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+#include "base/log.h"
+#include "kv/api/cluster_formats.h"
+#include "kv/api/txn_retries.h"
+#include "sql/catalog/upgrade/steps.h"
+
+namespace steno::server {
+
+bool Migration::is_pending() const {
+  if (is_done_.load()) return false;
+  if (!settings_->known()) return has_old_store_;
+  return !kv::HasFormat(settings_->Get(kv::kFormat), kOldestServedFormat);
+}
+
+absl::Status Migration::CheckDone() const {
+  if (!is_pending()) return absl::OkStatus();
+  return absl::UnavailableError("the catalog of an earlier release has yet to be migrated");
+}
+
+Task<void> Migration::Run(kv::Db* db) {
+  constexpr int64_t kLookAgainNs = 100'000'000;
+  constexpr int64_t kTryAgainNs = 1'000'000'000;
+  while (!settings_->known()) co_await Sleep(kLookAgainNs);
+  while (is_pending()) {
+    std::function<Task<kv::KvResult<bool>>(kv::Txn*)> raise =
+        std::bind_front(sql::RaiseFormatIfBelow, kOldestServedFormat);
+    const kv::TxnOptions options{.label = "migration"};
+    const kv::KvResult<bool> raised =
+        co_await kv::RunInTxn<bool>(db, options, {.repeats_ambiguous = true}, std::move(raise));
+    if (!raised.has_value()) {
+      LOG_WARN("upgrade: cannot migrate the catalog yet error={}", raised.error().message);
+      co_await Sleep(kTryAgainNs);
+    } else if (*raised) {
+      LOG_INFO("upgrade: the catalog is migrated format={}", kv::kFormat.highest);
+      settings_->Set(kv::kFormat, kv::kFormat.highest);
+      break;
+    } else {
+      // Another attempt has committed, and the next read of the settings shows its format.
+      co_await Sleep(kLookAgainNs);
+    }
+  }
+  is_done_.store(true);
+}
+
+}  // namespace steno::server

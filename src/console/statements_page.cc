@@ -148,8 +148,8 @@ Task<std::optional<StatementSummary>> ShowTrend(Visit* visit, const StatementCho
     page.Paragraph("This time range does not fit in --sql-memory now.", "bad");
     co_return std::nullopt;
   }
-  for (const auto& [node, why] : history->absent()) {
-    std::string text = monitor::DescribeAbsence(node, why) + ".";
+  for (const uint32_t node : history->absent()) {
+    std::string text = monitor::DescribeAbsence(node) + ".";
     text[0] = absl::ascii_toupper(static_cast<unsigned char>(text[0]));
     page.Paragraph(text, "warn");
   }

@@ -12,7 +12,7 @@
 namespace steno::health {
 
 struct ReplicaReport {
-  // It has no replicas while the replica waits for a snapshot, and no span from release 0.2.
+  // It has no replicas while the replica waits for a snapshot.
   range::RangeDescriptor descriptor;
   bool leader = false;
   bool serves = false;

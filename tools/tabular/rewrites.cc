@@ -49,7 +49,7 @@ std::string Rewrites::CheckQuotes(const Row& row, const Dialect& dialect) {
     if (line_ends == 0 || separators != line_ends * (row.fields.size() - 1)) continue;
     const bool are_rows = !dialect.verbatim && begins_with_id(row.source) &&
                           std::all_of(lines.begin() + 1, lines.end(), begins_with_id);
-    // Release 0.4 loads such values if they have blank lines or other line ends.
+    // With blank lines or other line ends it may well be one value, so that only warns.
     if (are_rows && std::cmp_equal(std::ranges::count(text, '\n'), line_ends)) {
       return fmt::format(
           "a stray quote joins {} rows into one value; fix the quotes, or pass --verbatim to load "

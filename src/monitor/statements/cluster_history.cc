@@ -31,10 +31,7 @@ void StatementHistory::ForEachBucket(absl::FunctionRef<void(const StatementBucke
   }
 }
 
-std::string DescribeAbsence(uint32_t node, StatementHistory::Absence why) {
-  if (why == StatementHistory::Absence::kTooOld) {
-    return fmt::format("node {} runs a release that keeps no statement history", node);
-  }
+std::string DescribeAbsence(uint32_t node) {
   return fmt::format("node {} is unreachable, so its statement history is missing", node);
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "absl/functional/function_ref.h"
@@ -14,28 +15,26 @@ namespace steno::monitor {
 
 class StatementHistory {
  public:
-  enum class Absence : uint8_t { kUnreachable, kTooOld };
-
   // `pool` outlives it, and may be null.
   explicit StatementHistory(MemoryPool* pool) : memory_(pool) {}
 
   // Merges a node's bucket. Returns false if the pool has no memory for it.
   [[nodiscard]] bool Add(StatementBucket bucket);
-  void NoteAbsent(uint32_t node, Absence why) { absent_.emplace(node, why); }
+  void NoteAbsent(uint32_t node) { absent_.insert(node); }
 
   // Visits the oldest bucket first.
   void ForEachBucket(absl::FunctionRef<void(const StatementBucket&)> visit) const;
   // The nodes whose statements are missing.
-  const std::map<uint32_t, Absence>& absent() const { return absent_; }
+  const std::set<uint32_t>& absent() const { return absent_; }
 
  private:
   std::map<int64_t, std::string> buckets_;  // by their start
-  std::map<uint32_t, Absence> absent_;
+  std::set<uint32_t> absent_;
   int64_t bytes_ = 0;
   MemoryShare memory_;
 };
 
 // Returns a sentence without its first capital and its period.
-std::string DescribeAbsence(uint32_t node, StatementHistory::Absence why);
+std::string DescribeAbsence(uint32_t node);
 
 }  // namespace steno::monitor

@@ -234,7 +234,7 @@ Task<void> MonitorService::CopyPeerHistories() {
   monitor::Tables tables;
   std::set<uint32_t> answered = co_await AskOthers(&names, /*window_s=*/0, &tables);
   if (!has_gap) {
-    // Release 0.3 answers "latest_metrics" without rows, which leaves a gap as silence does.
+    // An answer without rows leaves a gap, as no answer does.
     std::set<std::string> sampled;
     for (const TextRow& row : tables[names[0]]) sampled.insert(row.empty() ? "" : row[0]);
     std::erase_if(answered, [&](uint32_t id) {

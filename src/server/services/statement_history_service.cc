@@ -46,7 +46,7 @@ bool MergeAnswer(uint32_t node, std::string_view answer, StatementHistory* histo
   ByteReader in(answer);
   uint8_t version = 0;
   if (!in.U8(&version) || version != kBucketsAnswerVersion) {
-    history->NoteAbsent(node, StatementHistory::Absence::kUnreachable);
+    history->NoteAbsent(node);
     return true;
   }
   for (std::string_view bytes; in.String(&bytes);) {
@@ -137,12 +137,7 @@ Task<std::shared_ptr<const StatementHistory>> StatementHistoryService::Read(
   }
   // One answer at a time, so that memory does not grow with the number of nodes.
   for (const sql::ClusterAccess::Answer& peer : peers) {
-    if (!peer.text.has_value()) {
-      history->NoteAbsent(peer.node, StatementHistory::Absence::kUnreachable);
-    } else if (peer.text->empty()) {
-      // Release 0.4 answers an unknown question with an empty text.
-      history->NoteAbsent(peer.node, StatementHistory::Absence::kTooOld);
-    }
+    if (!peer.text.has_value()) history->NoteAbsent(peer.node);
     for (const std::string& question : questions) {
       if (history->absent().contains(peer.node)) break;
       const std::optional<std::string> answer =

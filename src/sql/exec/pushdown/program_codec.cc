@@ -5,8 +5,8 @@
 namespace steno::sql {
 namespace {
 
-// No table has this id. In its place it announces a tablespace and the id, so the programs for
-// tables of pg_default are those that release 0.4 reads.
+// No table has this id. In its place it announces a tablespace and the id. Tables of pg_default
+// have only their id.
 constexpr uint32_t kTablespaceFollows = UINT32_MAX;
 
 bool DecodeTableKeyId(ByteReader* in, TableDescriptor* table) {

@@ -81,8 +81,8 @@ Task<SqlStatus> ReadStatementHistory(SessionState* state, ServerView* view) {
   if (view->statement_history == nullptr) {
     co_return errors::OutOfMemory("The statement history does not fit in --sql-memory.");
   }
-  for (const auto& [node, why] : view->statement_history->absent()) {
-    state->notices().Warn(errors::Make("01000", monitor::DescribeAbsence(node, why)));
+  for (const uint32_t node : view->statement_history->absent()) {
+    state->notices().Warn(errors::Make("01000", monitor::DescribeAbsence(node)));
   }
   co_return SqlStatus();
 }

@@ -6,7 +6,7 @@ import textwrap
 import unittest
 
 from checks import (banned, comments, cxx, documents, folders, formatting, import_path, layers, members,
-                    python, sizes, structure, words)
+                    old_formats, python, sizes, structure, words)
 from checks.exceptions import Exceptions
 from checks.tree import Tree
 
@@ -327,6 +327,23 @@ class FoldersTest(LintTest):
         self.assertIn("src/a has 41 files", finding.message)
         more = files | {"src/a/f_test.cc": "", "src/a/sub/g.cc": ""}
         self.assertEqual([], folders.check_files(self.tree(more), {"src/a/f00.cc"}))
+
+
+class OldFormatsTest(LintTest):
+    def test_gates_below_format_9(self):
+        for code in ("kv::HasFormat(*settings,\n kv::ClusterFormat::kEighth);",
+                     "if (context.format < ClusterFormat::kEighth) return;",
+                     "CheckNewSyntax(view, ClusterFormat::kBoundRoutines, name);"):
+            self.assertEqual(1, len(self.found(old_formats.check, {"src/a.cc": code})), code)
+        allowed = "HasFormat(settings, ClusterFormat::kNinth); def.added_in = ClusterFormat::kEighth;"
+        self.assertEqual([], self.found(old_formats.check, {"src/a.cc": allowed}))
+
+    def test_mentions_outside_the_module(self):
+        for text in ("// Release 0.4 stored it.", "// It is from before\n  // format 7."):
+            self.assertEqual(1, len(self.found(old_formats.check, {"src/a.cc": text})), text)
+            files = {"src/sql/catalog/upgrade/a.cc": text, "src/a_test.cc": text}
+            self.assertEqual([], self.found(old_formats.check, files))
+        self.assertEqual([], self.found(old_formats.check, {"src/a.cc": "// Release 0.5, at format 8."}))
 
 
 class WordsTest(LintTest):

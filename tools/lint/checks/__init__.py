@@ -3,7 +3,7 @@
 
 def all_checks():
     from checks import banned, comments, documents, folders, formatting, import_path, layers, members,\
-        python, sizes, structure, words
+        old_formats, python, sizes, structure, words
     return {
         "banned": banned.check,
         "comments": comments.check,
@@ -13,6 +13,7 @@ def all_checks():
         "import-path": import_path.check,
         "layers": layers.check,
         "members": members.check,
+        "old-formats": old_formats.check,
         "python": python.check,
         "size": sizes.check,
         "structure": structure.check,

@@ -9,11 +9,11 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
-#include "kv/api/stored_format.h"
 #include "kv/txn/commit/published_goals.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/upgrade/steps.h"
 
 namespace steno::server {
 namespace {
@@ -120,7 +120,7 @@ Task<kv::KvResult<TablespacePolicy>> TablespacePolicy::Read(kv::Db* db, int64_t 
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
   TablespacePolicy policy;
   CO_ASSIGN_OR_RETURN(policy.goals.records, co_await kv::ReadTablespaceRecords(txn.get()));
-  CO_ASSIGN_OR_RETURN(policy.goals.format, co_await kv::ReadStoredFormat(txn.get()));
+  CO_ASSIGN_OR_RETURN(policy.goals.format, co_await sql::ReadStoredFormat(txn.get()));
   policy.goals.read_at = txn->read_timestamp();
   policy.goals.first_user_key = FirstUserKey();
   policy.read_ns = now_ns;

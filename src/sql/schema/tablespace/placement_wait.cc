@@ -10,8 +10,8 @@
 
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
-#include "kv/api/stored_format.h"
 #include "kv/api/tablespace_records.h"
+#include "sql/catalog/upgrade/steps.h"
 #include "sql/expr/function_host.h"
 #include "sql/types/errors.h"
 
@@ -86,7 +86,7 @@ struct PlacementFacts {
 Task<kv::KvResult<PlacementFacts>> ReadPlacementFacts(kv::Db* db) {
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "tablespaces", .read_only = true});
   CO_ASSIGN_OR_RETURN(kv::TablespaceRecords records, co_await kv::ReadTablespaceRecords(txn.get()));
-  CO_ASSIGN_OR_RETURN(const ClusterFormat format, co_await kv::ReadStoredFormat(txn.get()));
+  CO_ASSIGN_OR_RETURN(const ClusterFormat format, co_await ReadStoredFormat(txn.get()));
   co_await txn->Rollback();
   CO_ASSIGN_OR_RETURN(kv::NodeRecords nodes, co_await kv::ReadNodeRecords(db));
   kv::PlacementGoal of_first = kv::FirstRangeGoal(records, format);

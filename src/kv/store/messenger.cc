@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/cluster_format.h"
 #include "base/log.h"
 #include "base/rng.h"
 #include "kv/api/codec.h"
@@ -104,7 +105,9 @@ Messenger::Messenger(kv::NodeId self, kv::Transport* transport, Executor* execut
       executor_(executor),
       clock_(clock),
       clock_monitor_(clock_monitor),
-      next_call_(rng.Next() >> 8) {}
+      next_call_(rng.Next() >> 8) {
+  SetClusterFormat(static_cast<int64_t>(kOldestServedFormat));
+}
 
 void Messenger::Start(MessengerHandlers handlers) {
   handlers_ = std::move(handlers);

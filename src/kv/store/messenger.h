@@ -35,7 +35,6 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
 #include "absl/synchronization/mutex.h"
-#include "base/cluster_format.h"
 #include "kv/api/messages.h"
 #include "kv/api/transport.h"
 #include "kv/cluster/leader_spread.h"
@@ -299,7 +298,7 @@ class Messenger {
   std::map<kv::NodeId, PeerStatus> peers_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> replica_nodes_ ABSL_GUARDED_BY(mu_);
   std::vector<kv::NodeId> banned_ ABSL_GUARDED_BY(mu_);
-  std::atomic<int64_t> cluster_format_ = static_cast<int64_t>(kOldestServedFormat);
+  std::atomic<int64_t> cluster_format_;
   std::vector<kv::NodeId> outdated_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_outdated_ = false;  // saves each frame the lock
   std::string region_ ABSL_GUARDED_BY(mu_);

@@ -3,9 +3,7 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,7 +11,6 @@
 #include <vector>
 
 #include "base/rng.h"
-#include "kv/api/cluster_formats.h"
 #include "kv/api/keys.h"
 #include "kv/api/node_batch.h"
 #include "kv/api/request_info.h"
@@ -21,21 +18,13 @@
 #include "kv/txn/fake_ranges_test_util.h"
 #include "kv/txn/fake_store_test_util.h"
 #include "kv/txn/router.h"
+#include "kv/txn/settings_test_util.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
 #include "testing/letter_columns.h"
 #include "testing/virtual_time.h"
 
 namespace steno::txn {
-
-// The settings of a cluster at `format`, for a gateway that no node provides with them.
-inline const kv::ClusterSettings* SettingsAt(ClusterFormat format) {
-  static auto& all = *new std::array<kv::ClusterSettings, kv::kFormat.highest + 1>;
-  kv::ClusterSettings& settings = all.at(static_cast<size_t>(format));
-  settings.Set(kv::kFormat, static_cast<int64_t>(format));
-  settings.SetKnown();
-  return &settings;
-}
 
 // A wall clock that is off by a constant.
 class SkewedClock : public Clock {

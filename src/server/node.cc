@@ -415,7 +415,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
         if (format > noted && seams_.on_format && seams_.on_format(format).ok()) noted = format;
       });
   watches_.Spawn(seams_.control_executor, RecordServedTime(db_.get(), &retention_->served()));
-  watches_.Spawn(seams_.executor, migration_->Run(db_.get()));
+  watches_.Spawn(seams_.executor, migration_->Run(db_.get(), messenger_.get()));
   watches_.Spawn(seams_.executor, registry_->Watch());
   watches_.Spawn(seams_.executor, placement_->Run());
   coordination_->Start();

@@ -280,7 +280,8 @@ static Task<SqlStatus> AwaitMigration(const std::function<bool()>* is_migrating)
     if (waited >= kClusterSettingsWaitNs) {
       co_return errors::Make(sqlstate::kCannotConnectNow,
                              "the catalog of an earlier release has yet to be migrated")
-          .WithHint("Start the other nodes with this release.");
+          .WithHint(
+              "Start all nodes with this release. /health says what the migration waits for.");
     }
     co_await Sleep(kClusterSettingsPollNs);
   }

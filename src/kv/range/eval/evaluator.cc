@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/error.h"
 #include "kv/api/keys.h"
 #include "kv/api/load_keys.h"
@@ -36,7 +37,7 @@ bool IsBookkeeping(const std::vector<kv::Write>& writes) {
 }
 
 // Clearing a span frees space. So does the step before it: the commit of a DROP or TRUNCATE that
-// writes no rows.
+// writes no rows. An old cluster can run those only after the commit that migrates its catalog.
 bool FreesSpace(const kv::Request& request) {
   if (std::holds_alternative<kv::ClearSpanRequest>(request)) return true;
   // Others wait for it, and the intents that it settles have their space already.
@@ -52,7 +53,9 @@ bool FreesSpace(const kv::Request& request) {
     return std::ranges::any_of(
         commit->writes, [&span](const kv::Write& write) { return span.Contains(write.key); });
   };
-  return IsBookkeeping(commit->writes) || (writes_in(dropped) && !writes_in(rows));
+  const kv::Key format = kv::keys::Setting(kv::kFormat.name);
+  const bool migrates = writes_in({format, format + '\0'});
+  return IsBookkeeping(commit->writes) || ((writes_in(dropped) || migrates) && !writes_in(rows));
 }
 
 // A write whose size is bounded, so that it needs only one slice.

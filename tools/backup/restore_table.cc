@@ -125,7 +125,7 @@ class TableRestorer {
     }
   }
 
-  // CREATE TABLE would ignore an unknown name.
+  // Names every missing tablespace before any row is copied.
   absl::Status CheckTablespaces() {
     const sql::CatalogSnapshot& catalog = tables_[0]->catalog();
     if (catalog.tablespaces.empty()) return absl::OkStatus();

@@ -218,6 +218,14 @@ int RestoreOneDatabase(const BackupFlags& flags, backup::Place* place, const bac
   return 0;
 }
 
+// Older nodes would accept a backup that they cannot read, and report success.
+absl::Status CheckNodeChecksFormat(rpc::AdminClient* node) {
+  ASSIGN_OR_RETURN(const rpc::StatusReport report, node->Status());
+  if (report.newest_format > 0 || report.version.starts_with("0.5.")) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      fmt::format("the node runs release {}; restore into release 0.5 or later", report.version));
+}
+
 int Restore(const BackupFlags& flags) {
   constexpr char kCommand[] = "restore";
   std::optional<kv::Timestamp> at;
@@ -246,6 +254,7 @@ int Restore(const BackupFlags& flags) {
   if (!flags.table.empty()) return RestoreOne(flags, place->get(), *chain, &progress);
   if (!flags.database.empty()) return RestoreOneDatabase(flags, place->get(), *chain, &progress);
   rpc::AdminClient client(flags.host.host, kBackupCallMsMax, flags.host.certificates());
+  if (const absl::Status s = CheckNodeChecksFormat(&client); !s.ok()) return Fail(kCommand, s);
   std::vector<std::string> remarks;
   const absl::Status status = backup::RestoreBackup(
       place->get(), *chain,

@@ -269,7 +269,7 @@ absl::Status DropIncompleteCopies(migrate::Database& cluster, const std::string&
   return absl::OkStatus();
 }
 
-// Returns the clause for CREATE DATABASE. The dump's statements would ignore an unknown name.
+// Returns the clause for CREATE DATABASE. Fails early if a tablespace is missing.
 absl::StatusOr<std::string> PlanTablespaces(migrate::Database& from, migrate::Database& cluster,
                                             sql::Tablespaces in_backup,
                                             std::vector<std::string>* remarks) {

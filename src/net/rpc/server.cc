@@ -179,6 +179,11 @@ class AdminService : public v1::Admin::CallbackService {
                                    v1::ExportResponse* response) override {
     if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
     grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
+    if (!request->knows_tablespaces()) {
+      reactor->Finish({grpc::StatusCode::FAILED_PRECONDITION,
+                       "only `steno backup` of release 0.5 or later can back up this cluster"});
+      return reactor;
+    }
     handlers_.export_page({.span = {request->start(), request->end()},
                            .after = kv::Timestamp(request->after()),
                            .upto = kv::Timestamp(request->upto())},

@@ -13,6 +13,7 @@
 
 #include "kv/api/types.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/types/batch.h"
 #include "sql/types/datum.h"
 #include "sql/types/sql_error.h"
 

@@ -29,12 +29,6 @@ class LostNodeTest(unittest.TestCase):
         old = lost.number()
         lost.kill()
         self.assert_missed(old)
-        # Each node notices the silence by its own pings, so the gateway can be later than the leader.
-        c.wait_until(lambda: self.cluster.nodes[0].metric("steno_nodes_silent") == 1, 30,
-                     "the gateway misses the node")
-        # It may be one that cannot read what others would begin to write.
-        with self.assertRaisesRegex(c.SqlError, f"node {old} is of an earlier release, or does not"):
-            self.cluster.sql("ALTER SYSTEM SET steno.format = 9")
         shutil.rmtree(lost.store)
         lost.start(f"--replace-after={REPLACE_AFTER_S}")
         self.cluster.wait_serving(lost)

@@ -10,6 +10,7 @@ import grpc
 
 from harness import cluster as c
 from harness.stores import STORES
+from test_scaling import add_node, steno
 
 BOTH_WAYS = "stop all nodes and start them with this release.*run release 0.5 on every node"
 
@@ -72,8 +73,8 @@ class UpgradeGuardsTest(unittest.TestCase):
         self.addCleanup(peer.server.stop, None)
         return peer
 
-    def unpack_old_store(self):
-        with tarfile.open(STORES / "format6.tar.xz") as archive:
+    def unpack_old_store(self, name="format6.tar.xz"):
+        with tarfile.open(STORES / name) as archive:
             archive.extractall(self.node.store)
         # It would name the ports of the run that wrote the store.
         (self.node.store / "PEERS").unlink(missing_ok=True)
@@ -124,6 +125,26 @@ class UpgradeGuardsTest(unittest.TestCase):
         peer.cluster_format = 8
         self.node.start()
         c.wait_until(lambda: peer.joins > 0, 60, "the node asks for an id")
+
+    def test_stores_stay_open_to_release_0_5_until_all_nodes_allow_finalizing(self):
+        self.unpack_old_store("format8.tar.xz")
+        self.node.environment["STENO_REGION"] = "eu"
+        self.node.start()
+        self.cluster.wait_serving(self.node)
+        add_node(self.cluster)
+        silent = add_node(self.cluster)
+        c.wait_until(lambda: f"peer node={silent.number()} " in self.node.log_text(), 60, "gossip")
+        silent.kill()
+        c.wait_until(lambda: self.node.metric("steno_nodes_silent") == 1, 60, "the node is missed")
+        # It may come back with release 0.5.
+        self.assertIn("does not answer", steno(self.node, "cluster", "finalize").stderr)
+        with self.assertRaisesRegex(c.SqlError, f"55000.*node {silent.number()} is of an earlier"):
+            self.node.sql("ALTER SYSTEM SET steno.format = 9")
+        self.assertEqual([6, 6, 6], [store_version(node) for node in self.cluster.nodes])
+        silent.start()
+        c.wait_until(lambda: steno(self.node, "cluster", "finalize").returncode == 0, 60, "finalizing")
+        c.wait_until(lambda: all(store_version(node) == 7 for node in self.cluster.nodes), 60,
+                     "all stores have the version of format 9")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #include "server/cluster/retention.h"
 
+#include <algorithm>
 #include <functional>
 
 #include "kv/api/history_kept.h"
@@ -22,8 +23,14 @@ kv::Timestamp Retention::Before(kv::Timestamp end, int64_t age_us) const {
 kv::Timestamp Retention::HistoryKeptFrom(int64_t extra_us) const {
   // A commit after the last read of the settings may have protected a time, or raised the TTL.
   const kv::Timestamp read_at = settings_.read_at();
-  return kv::HistoryKeptFrom(
+  const kv::Timestamp kept_from = kv::HistoryKeptFrom(
       settings_, [&](int64_t age_us) { return Before(read_at, age_us); }, extra_us);
+  // Downtime before the upgrade counts as served, so a protected time may be over a day old at
+  // once. Operation logs need a moment to copy the catalog's history, or their slots are lost.
+  constexpr int64_t kGraceUs = 600'000'000;
+  const kv::Timestamp oldest(settings_.protected_time());
+  if (oldest.empty() || served_.HasServedFor(kGraceUs)) return kept_from;
+  return std::min(kept_from, oldest.Plus(-1));
 }
 
 std::optional<store::HistoryLimits> Retention::Limits() const {

@@ -97,6 +97,12 @@ kv::Timestamp ServedTime::Before(kv::Timestamp end, int64_t age_us, int64_t mono
   }
 }
 
+bool ServedTime::HasServedFor(int64_t length_us) const {
+  absl::MutexLock lock(&mu_);
+  for (const Period& period : Join(recorded_, own_)) length_us -= period.to_us - period.from_us;
+  return length_us <= 0;
+}
+
 bool ServedTime::NeedsRecording() const {
   absl::MutexLock lock(&mu_);
   // Without a record, a restart under a wrong clock would count all earlier time as served.

@@ -46,6 +46,9 @@ class ServedTime {
   // before the first read. `end` is no later than the present, which `monotonic_ns` is.
   kv::Timestamp Before(kv::Timestamp end, int64_t age_us, int64_t monotonic_ns) const;
 
+  // Unlike Before, it does not count the time before the first period.
+  bool HasServedFor(int64_t length_us) const;
+
   bool NeedsRecording() const;
   // Returns `record` with this node's periods added. A corrupt record is replaced.
   std::string AddedTo(std::string_view record) const;

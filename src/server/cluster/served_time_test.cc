@@ -76,6 +76,14 @@ TEST_F(ServedTimeTest, ARestartLosesOnlyWhatWasNotRecorded) {
   EXPECT_EQ(HorizonS(30), 590);
 }
 
+TEST_F(ServedTimeTest, HasServedOnlyForItsPeriods) {
+  Serve(100);
+  Pass(5'000);
+  Serve(20);
+  EXPECT_TRUE(served_->HasServedFor(120 * kSecondUs));
+  EXPECT_FALSE(served_->HasServedFor(121 * kSecondUs));
+}
+
 TEST_F(ServedTimeTest, ReplacesACorruptRecord) {
   EXPECT_FALSE(served_->OnRead("\x01\x08\x02", Now(), 0));
   ASSERT_TRUE(served_->NeedsRecording());

@@ -117,6 +117,15 @@ class StoresTest(unittest.TestCase):
         first.start()
         cluster.wait_serving(first)
 
+    def test_an_old_store_is_migrated_on_a_full_disk(self) -> None:
+        self.unpack("format6.tar.xz")
+        free_mb = shutil.disk_usage(self.node.store).free >> 20
+        self.node.start(f"--disk-reserve={free_mb + 1024}")
+        self.cluster.wait_serving(self.node)
+        self.assertEqual("9", self.node.sql("SHOW steno.format"))
+        with self.assertRaisesRegex(c.SqlError, "53100"):
+            self.node.sql("CREATE TABLE more (id int)")
+
     def test_format_8_opens_whole(self) -> None:
         """Written by release 0.5, with tablespaces, an event trigger and a job (content8.sql)."""
         self.unpack("format8.tar.xz")

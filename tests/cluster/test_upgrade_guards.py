@@ -3,6 +3,7 @@ such a release, so a mock answers the calls of proto/steno/rpc/v1/rpc.proto in i
 
 import concurrent.futures
 import struct
+import subprocess
 import tarfile
 import unittest
 
@@ -145,6 +146,23 @@ class UpgradeGuardsTest(unittest.TestCase):
         c.wait_until(lambda: steno(self.node, "cluster", "finalize").returncode == 0, 60, "finalizing")
         c.wait_until(lambda: all(store_version(node) == 7 for node in self.cluster.nodes), 60,
                      "all stores have the version of format 9")
+
+    def test_the_backup_command_of_an_earlier_release_is_refused(self):
+        self.cluster.start()
+        with grpc.insecure_channel(self.node.rpc) as channel, self.assertRaises(grpc.RpcError) as raised:
+            channel.unary_unary("/steno.rpc.v1.Admin/Export")(field(1, b"\x04") + field(2, b"\x05"))
+        self.assertIn("release 0.5 or later", raised.exception.details())
+
+    def test_a_node_of_an_earlier_release_gets_no_backup(self):
+        self.cluster.start()
+        place = self.cluster.directory / "backup"
+        subprocess.run([c.binary(), "backup", "--insecure", f"--host={self.node.rpc}", f"--to={place}"],
+                       capture_output=True, timeout=60, check=True)
+        old = self.mock(b"cluster", "0.4.0")
+        command = [c.binary(), "restore", "--insecure", f"--host={old.address}", f"--from={place}"]
+        restore = subprocess.run(command, capture_output=True, text=True, timeout=60)
+        self.assertIn("the node runs release 0.4.0", restore.stderr)
+        self.assertEqual(1, restore.returncode)
 
 
 if __name__ == "__main__":

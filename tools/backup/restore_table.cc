@@ -10,10 +10,12 @@
 #include <vector>
 
 #include "backup/counter_repair.h"
+#include "backup/job_pause.h"
 #include "backup/needed_tablespaces.h"
 #include "backup/table_definition.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/objects/cron_objects.h"
 #include "sql/parser/parser.h"
 
 namespace steno::backup {
@@ -83,7 +85,11 @@ class TableRestorer {
       for (const std::string& remark : table->remarks()) result_.remarks.push_back(whose + remark);
     }
     RETURN_IF_ERROR(RevokeDefaultPrivileges());
-    RETURN_IF_ERROR(Run("COMMIT"));
+    // Last, so that other errors leave the jobs running.
+    ASSIGN_OR_RETURN(const bool paused, PauseActiveJobs(options_));
+    const absl::Status committed = Run("COMMIT");
+    if (!committed.ok()) return paused ? WithPausedJobsRemark(committed) : committed;
+    if (paused) result_.remarks.emplace_back(sql::kCronPausedRemark);
     return result_;
   }
 

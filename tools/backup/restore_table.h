@@ -37,7 +37,7 @@ struct TableRestore {
 
 // `connection`: to a node, as root; its database is the default for the table. AlreadyExists where
 // there is something of that name, and NotFound if the cluster lacks a tablespace. After an error
-// all is as before.
+// all is as before, unless its message says that scheduled jobs are turned off (job_pause.h).
 absl::StatusOr<RestoredTable> RestoreTable(Place* place, const Chain& chain,
                                            const TableRestore& request,
                                            const shell::ConnectionOptions& connection,

@@ -48,6 +48,24 @@ class LocationTest(Fixture):
         self.assert_restores([first + 1, (first + during) // 2, during])
         self.wait(lambda: not self.has_history(self.marks[first]), "the hold moves on")
 
+    def test_a_gap_in_the_chain_is_reported_and_ends_it(self):
+        self.start(1, f"--backup-to={LOCATION}")
+        self.wait_until_restorable()
+
+        def incrementals():
+            return sorted(name.removesuffix("BASE") for name in list(self.store.objects)
+                          if name.endswith("/BASE"))
+
+        self.wait(lambda: len(incrementals()) >= 3, "a chain")
+        lost = incrementals()[-3]
+        for name in list(self.store.objects):
+            if name.startswith(lost):
+                del self.store.objects[name]
+        self.assertIn("cannot be restored",
+                      self.wait_for("SELECT error FROM steno.backup_status WHERE error IS NOT NULL"))
+        self.wait(lambda: "backup" in self.gateway.sql("TABLE steno.problems"), "the problem")
+        self.assert_restores([self.wait_until_restorable()])
+
     def test_a_restored_cluster_leaves_the_location_alone(self):
         self.start(1, f"--backup-to={LOCATION}")
         written = self.wait_until_restorable()

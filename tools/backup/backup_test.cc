@@ -245,7 +245,7 @@ TEST_F(BackupTest, ReadsOnlyTheNewestManifests) {
   for (int i = 0; i < 20; ++i) ASSERT_TRUE(Take(50 + i, true).ok());
   place_->reads = 0;
   ASSERT_TRUE(Take(100, true).ok());
-  EXPECT_LE(place_->reads, 6) << "three manifests, the hint, the full one's manifest, the marker";
+  EXPECT_LE(place_->reads, 6) << "three manifests, two hints, the marker";
 }
 
 TEST_F(BackupTest, RetentionKeepsWhatRecentTimesNeed) {

@@ -1,8 +1,8 @@
 // Chooses the backup that an incremental one builds on.
 //
-// The cost does not grow with the chain. It reads the data of the base, and checks that the files
-// of the chain's full backup exist, since those are the first that a lifecycle rule deletes. The
-// backups in between were read by their successors; only `steno backup verify` reads them again.
+// It reads the data of the base, and lists the files of the base's whole chain. It reads the
+// chain's manifests only if that listing differs from the one that the base recorded. The data of
+// older backups was read by their successors; only `steno backup verify` reads it again.
 #pragma once
 
 #include <functional>
@@ -18,16 +18,17 @@ namespace steno::backup {
 
 struct Base {
   Manifest manifest;
-  std::string full;  // the name of its chain's full backup
+  std::string full;    // the name of its chain's full backup
+  std::string listed;  // a checksum of the names from that backup through this one
   // A version of sql::BackupHoldKey() that it holds, from just before its time; empty: none. A
   // cluster that lacks this version has been reset to an older copy of its stores.
   kv::Timestamp last_hold;
 };
 
 // `newest`: the last finished backups, oldest first. Returns nullopt if a full backup is needed.
-// `on_remark` is told why a backup was rejected.
+// `on_rejected` is told why a backup was rejected.
 absl::StatusOr<std::optional<Base>> ChooseBase(
     Place* place, std::span<const Manifest> newest,
-    const std::function<void(const std::string&)>& on_remark);
+    const std::function<void(const std::string&)>& on_rejected);
 
 }  // namespace steno::backup

@@ -6,6 +6,7 @@
 //     MANIFEST                      comes last: without it there is no backup
 //     FINISHED                      follows MANIFEST, so that the loss of that is noticed
 //     BASE                          of an incremental backup: the name of its chain's full backup
+//     LISTED                        and a checksum of the names of the chain's earlier files
 //     DISCARDED                     an unfinished backup that is being removed
 //
 // A full backup holds the values that were seen at `upto`. One that builds on another holds every
@@ -65,6 +66,7 @@ inline constexpr char kManifest[] = "MANIFEST";
 inline constexpr char kUnfinishedManifest[] = "UNFINISHED";
 inline constexpr char kFinished[] = "FINISHED";
 inline constexpr char kBase[] = "BASE";
+inline constexpr char kListed[] = "LISTED";
 inline constexpr char kDiscarded[] = "DISCARDED";
 
 // Whether the error of a read means that the object is corrupt, gone or archived.

@@ -17,7 +17,7 @@ bool IsPartOfBackup(std::string_view name) {
   if (name.size() <= kPattern.size()) return false;
   const std::string_view file = name.substr(kPattern.size());
   return (file.starts_with("data-") || file == kManifest || file == kUnfinishedManifest ||
-          file == kDiscarded || file == kBase || file == kFinished) &&
+          file == kDiscarded || file == kBase || file == kListed || file == kFinished) &&
          std::equal(kPattern.begin(), kPattern.end(), name.begin(), [](char wanted, char c) {
            return wanted == '0' ? c >= '0' && c <= '9' : c == wanted;
          });

@@ -108,6 +108,7 @@ class ScheduledDestination final : public server::BackupDestination {
     events.on_remark = [outcome](const std::string& text) {
       outcome->remarks += (outcome->remarks.empty() ? "" : "; ") + text;
     };
+    events.on_broken_chain = [outcome] { outcome->previous_is_missing = true; };
     const Source source = [host](const rpc::ExportQuery& query) { return host->Export(query); };
     ASSIGN_OR_RETURN(const Manifest manifest, TakeBackup(place, source, options, events));
     outcome->full = manifest.full();

@@ -95,8 +95,14 @@ class Taker {
            newest.back().upto > options_.previous) {
       newest = newest.first(newest.size() - 1);
     }
-    ASSIGN_OR_RETURN(const std::optional<Base> base, ChooseBase(place_, newest, events_.on_remark));
+    bool rejected = false;
+    const auto on_rejected = [&](const std::string& why) {
+      rejected = true;
+      events_.on_remark(why);
+    };
+    ASSIGN_OR_RETURN(const std::optional<Base> base, ChooseBase(place_, newest, on_rejected));
     if (!base.has_value()) {
+      if (rejected) events_.on_broken_chain();
       events_.on_remark("there is nothing to build on yet: this is a full backup");
       return absl::OkStatus();
     }
@@ -160,7 +166,10 @@ class Taker {
     if (!names.contains(path)) {
       RETURN_IF_ERROR(CheckComplete(manifest_, names));
       manifest_.resume.clear();
-      if (!manifest_.full()) RETURN_IF_ERROR(place_->Write(Path(manifest_, kBase), base_.full));
+      if (!manifest_.full()) {
+        RETURN_IF_ERROR(place_->Write(Path(manifest_, kBase), base_.full));
+        RETURN_IF_ERROR(place_->Write(Path(manifest_, kListed), base_.listed));
+      }
       created = place_->Create(path, manifest_.Encode());
     }
     if (absl::IsAlreadyExists(created)) {
@@ -203,7 +212,10 @@ class Taker {
     ASSIGN_OR_RETURN(const Names names, FilesOf(manifest));
     if (!names.contains(Path(manifest, kManifest))) {
       RETURN_IF_ERROR(RemoveDataFiles(manifest, names, /*keep=*/{}));
-      if (!manifest.full()) RETURN_IF_ERROR(place_->Remove(Path(manifest, kBase)));
+      if (!manifest.full()) {
+        RETURN_IF_ERROR(place_->Remove(Path(manifest, kBase)));
+        RETURN_IF_ERROR(place_->Remove(Path(manifest, kListed)));
+      }
       RETURN_IF_ERROR(place_->Remove(Path(manifest, kUnfinishedManifest)));
     }
     return place_->Remove(marker);

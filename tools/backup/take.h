@@ -49,6 +49,8 @@ struct TakeEvents {
   std::function<void(const Manifest& base)> on_base = [](const Manifest&) {};
   // The run has finished the backup of an earlier one, so its result is older than the run.
   std::function<void()> on_resume = [] {};
+  // The chain has lost a file, so this backup is a full one.
+  std::function<void()> on_broken_chain = [] {};
 };
 
 absl::StatusOr<Manifest> TakeBackup(Place* place, const Source& source, const TakeOptions& options,

@@ -273,8 +273,9 @@ std::string BackupSchedule::Error(int64_t now_us) const {
   }
   if (!prune_error_.empty()) return "old backups were not deleted: " + prune_error_;
   if (found_missing_us_ == 0 || now_us >= found_missing_us_ + kScheduleDayUs) return "";
-  return "within the last day, a run did not find the previous backup: it was deleted, or the "
-         "nodes do not share the location";
+  return "within the last day, a run did not find the previous backup, or a part of its chain, so "
+         "some earlier times cannot be restored: files were deleted or are corrupt, or the nodes "
+         "do not share the location";
 }
 
 }  // namespace steno::server

@@ -123,7 +123,7 @@ class BackupSchedule {
   kv::Timestamp last_full_;
   bool prune_is_due_ = false;
   std::string prune_error_;
-  int64_t found_missing_us_ = 0;  // when a run last failed to find the previous backup
+  int64_t found_missing_us_ = 0;  // when a run last found a gap in the chain
   std::vector<BackupRun> ended_runs_;
 };
 

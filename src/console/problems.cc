@@ -344,7 +344,8 @@ void FindMaintenanceProblems(const std::vector<NodeReport>& nodes, std::vector<P
   if (const double failing = HighestOf(nodes, "steno_cron_jobs_failing"); failing > 0) {
     out->push_back({Severity::kWarning,
                     FormatSubject(static_cast<size_t>(failing), "scheduled job") + " failing",
-                    "To see why: SELECT * FROM cron.job_run_details WHERE status = 'failed';"});
+                    "A run has failed, or a tick is overdue. To see why: "
+                    "SELECT * FROM cron.job_run_details WHERE status <> 'succeeded';"});
   }
   if (HighestOf(nodes, "steno_cron_paused") > 0) {
     out->push_back({Severity::kWarning, "Scheduled jobs are turned off",

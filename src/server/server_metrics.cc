@@ -215,7 +215,8 @@ void Server::Impl::AddReplicationMetrics() {
                        of_jobs(&LauncherGauges::running));
   metrics_.AddCallback(
       "steno_cron_jobs_failing",
-      "Active scheduled jobs whose last run has failed, on the node that runs jobs.",
+      "Active scheduled jobs whose last run has failed or whose tick is over a minute late, on the "
+      "node that runs jobs.",
       of_jobs(&LauncherGauges::failing));
   metrics_.AddCallback("steno_cron_paused", "1 if pg_cron is installed, but may not run jobs.",
                        of_jobs(&LauncherGauges::paused));

@@ -74,6 +74,39 @@ class CronTest(unittest.TestCase):
             node, "SELECT count(*) FROM cron.job_run_details WHERE return_message = 'job canceled'", "2")
         self.assertEqual(node.metric("steno_cron_paused"), 1)
 
+    def test_a_role_leaves_places_and_overdue_jobs_are_reported(self):
+        node = self.start().nodes[0]
+        node.sql("ALTER SYSTEM SET cron.max_running_jobs = 4")
+        node.sql("CREATE EXTENSION pg_cron; CREATE USER alice; GRANT USAGE ON SCHEMA cron TO alice")
+        node.sql("""SET ROLE alice;
+            SELECT cron.schedule('1 second', 'SELECT pg_sleep(600)') FROM generate_series(1, 4)""")
+        running = "SELECT count(*) FROM cron.job_run_details WHERE status = 'running' AND username = 'alice'"
+        cron.await_value(node, f"SELECT ({running}) > 1")
+        node.sql("SELECT cron.schedule('other', '1 second', 'SELECT 1')")
+        cron.await_value(node, LAST_RUN.format("other"), "succeeded: 1 row")
+        self.assertEqual(node.sql(running), "2")
+        self.assertEqual(node.metric("steno_cron_jobs_failing"), 0)
+        node.sql("UPDATE cron.job_state SET handled_until = now() - interval '2 min' WHERE jobid <= 4")
+        c.wait_until(lambda: "4 scheduled jobs are failing" in node.sql("TABLE steno.problems"), cron.WAIT_S,
+                     "the problem")
+
+    def test_a_job_does_not_empty_a_restored_table(self):
+        cluster = self.start()
+        node = cluster.nodes[0]
+        node.sql("CREATE EXTENSION pg_cron; CREATE TABLE t AS SELECT generate_series(1, 100) id")
+        place = cluster.directory / "backups"
+        steno(node, "backup", f"--to={place}")
+        self.assertNotIn("jobs", steno(node, "restore", f"--from={place}", "--table=t", "--as=early"))
+        node.sql("SELECT cron.schedule('1 second', 'DELETE FROM t')")
+        cron.await_value(node, "SELECT count(*) FROM t", "0")
+        with self.assertRaisesRegex(AssertionError, "already exists"):
+            steno(node, "restore", f"--from={place}", "--table=t")
+        self.assertEqual(node.sql("SHOW cron.launch_active_jobs"), "on")
+        node.sql("DROP TABLE t")
+        self.assertIn("scheduled jobs are turned off", steno(node, "restore", f"--from={place}", "--table=t"))
+        node.sql("SELECT pg_sleep(1.5)")
+        self.assertEqual(node.sql("SELECT count(*) FROM t"), "100")
+
     def test_a_killed_node_and_a_recovery(self):
         cluster = self.start(nodes=3)
         cluster.sql(TICKS)

@@ -62,14 +62,15 @@ TEST(PlanJobs, RunsOnceForAllMissedTicks) {
 
 TEST(PlanJobs, GivesScarcePlacesToTheLongestWait) {
   const std::vector<JobStatus> jobs = {EveryTen(1, 100), EveryTen(2, 50), EveryTen(3, 10)};
-  EXPECT_EQ(Describe(PlanJobs(jobs, {3}, 2, 200)), "run 2@60; 0 failing");
-  EXPECT_EQ(Describe(PlanJobs(jobs, {2, 3}, 1, 200)), "0 failing");
+  EXPECT_EQ(Describe(PlanJobs(jobs, {3}, 3, 200)), "run 2@60; 1 failing");
+  EXPECT_EQ(Describe(PlanJobs(jobs, {2, 3}, 1, 200)), "1 failing");
 }
 
 TEST(PlanJobs, AbandonsOnlyARunThatNoTaskHas) {
   JobStatus job = EveryTen(1, 100);
   job.run = 7;
-  EXPECT_EQ(Describe(PlanJobs({job}, {1}, 9, 200)), "0 failing");
+  EXPECT_EQ(Describe(PlanJobs({job}, {1}, 9, 170)), "0 failing");
+  EXPECT_EQ(Describe(PlanJobs({job}, {1}, 9, 171)), "1 failing");
   EXPECT_EQ(Describe(PlanJobs({job}, {}, 9, 200)), "abandon 1@0; 0 failing");
 }
 

@@ -9,10 +9,10 @@ namespace {
 
 constexpr char kListJobs[] = R"sql(
 SELECT j.jobid, 1, j.active::int, j.schedule, floor(extract(epoch FROM s.handled_until))::bigint,
-       s.runid, s.failed::int
+       s.runid, s.failed::int, s.role_oid
   FROM {job} j LEFT JOIN {state} s ON s.jobid = j.jobid
 UNION ALL
-SELECT s.jobid, 0, 0, '', NULL, s.runid, 0 FROM {state} s
+SELECT s.jobid, 0, 0, '', NULL, s.runid, 0, s.role_oid FROM {state} s
  WHERE NOT EXISTS (SELECT FROM {job} j WHERE j.jobid = s.jobid))sql";
 
 constexpr char kClaimTick[] = R"sql(
@@ -111,7 +111,8 @@ Task<SqlResult<std::vector<JobStatus>>> JobTables::List(WorkerProcess process) c
                     .schedule = row[3].value_or(""),
                     .handled_until_s = NumberIn(row[4]),
                     .run = NumberIn(row[5]),
-                    .failed = row[6] == "1"});
+                    .failed = row[6] == "1",
+                    .role = NumberIn(row[7]).value_or(0)});
   }
   co_return jobs;
 }

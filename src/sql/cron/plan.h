@@ -19,6 +19,7 @@ struct JobStatus {
   std::optional<int64_t> handled_until_s = std::nullopt;  // no tick up to it may start
   std::optional<int64_t> run = std::nullopt;              // claimed, and not recorded as ended
   bool failed = false;                                    // its last run
+  int64_t role = 0;                                       // the OID of its owner
 };
 
 struct JobAction {
@@ -35,10 +36,11 @@ struct JobAction {
 struct JobPlan {
   std::vector<JobAction> actions;  // at most one for each job
   std::vector<int64_t> stops;      // busy jobs that are inactive or gone
-  int64_t failing = 0;             // active jobs whose last run has failed, or that cannot run
+  int64_t failing = 0;             // active jobs that have failed, cannot run or are overdue
 };
 
-// `busy` has the jobs with an action in progress; there may be `busy_max` at a time.
+// `busy` has the jobs with an action in progress; there may be `busy_max` at a time. A role gets
+// at most half of the places that other roles leave, rounded up.
 JobPlan PlanJobs(const std::vector<JobStatus>& jobs, const std::set<int64_t>& busy, size_t busy_max,
                  int64_t now_s);
 

@@ -182,15 +182,29 @@ class ShellTest(unittest.TestCase):
 
     def test_the_database_may_follow_the_value_of_a_flag(self):
         query = "SELECT current_database()"
-        for flags in (["-c", query], ["-f", self.file(query.encode())], ["-c", query, "-P", "null=x"]):
+        for flags in (["-c", query], ["-f", self.file(query.encode())], ["-c", query, "-P", "null=x"],
+                      ["-c", query, "-v", "ON_ERROR_STOP=1"]):
             self.prints("template1\n", "-tA", *flags, "template1")
         self.assertEqual(2, self.shell("postgres", "-c", query, "template1").returncode)
 
     def test_a_last_word_that_can_be_a_value_is_one(self):
-        ran = self.shell("-c", r"\echo :{?a} :{?b}", "-v", "a", "b")
-        self.assertEqual((0, "TRUE TRUE\n"), (ran.returncode, ran.stdout))
-        self.assertIn('"b" is taken as a variable', ran.stderr)
+        self.prints("1 2\n", "-c", r"\echo :a :b", "-v", "a=1", "b=2")
         self.prints("1\n-2\n", "-AP", "null=x", "tuples_only", "-c", "SELECT 1", "SELECT-2")
+
+    def test_backquotes_run_a_command(self):
+        self.prints("one two! a'b  $c\n`x`\n", stdin=r"""\set v 'a''b  $c'
+            \set x `echo one two`! \\ \echo :x `printf '%s\n' :'v'; : \\; exit 1`
+            \if `echo false`
+              \echo `echo skipped >&2`
+            \elif `echo true`
+              \echo '`x`'
+            \elif `echo skipped >&2`
+            \endif
+            """)
+        for script in "\\echo `echo ran >&2\n", "\\restrict k\n\\echo `echo ran >&2`\n":
+            ran = self.shell(stdin=script)
+            self.assertEqual(3, ran.returncode)
+            self.assertNotIn("ran", ran.stderr)
 
     def test_a_failed_connect_ends_a_script(self):
         path = self.file(b"\\c no_such_database\nSELECT 1;\n")
@@ -312,8 +326,7 @@ class ShellTest(unittest.TestCase):
             self.assertEqual((0, "1\n2\n", ""), (ran.returncode, ran.stdout, ran.stderr))
 
     def test_a_command_among_arguments_gets_a_warning(self) -> None:
-        for line in (r"\echo stop \q", r"\set day `date`"):
-            self.assertIn("warning", self.shell(stdin=line).stderr)
+        self.assertIn("warning", self.shell(stdin=r"\echo stop \q").stderr)
         self.prints("", stdin=r"\set a \N '\q `'")
 
     def test_which_statement_is_repeated(self):

@@ -6,6 +6,8 @@
 #include <charconv>
 #include <utility>
 
+#include "shell/backquotes.h"
+
 namespace steno::shell {
 namespace {
 
@@ -52,12 +54,18 @@ std::string TakeQuoted(std::string_view* in, bool escapes) {
   return out;
 }
 
-std::string TakeArgument(std::string_view* in, const VariableLookup& variables) {
+std::string TakeArgument(std::string_view* in, const VariableLookup& variables,
+                         bool runs_backquotes, std::string* error) {
   std::string out;
   bool in_identifier = false;
   while (!in->empty() && (in_identifier || !absl::ascii_isspace(in->front()))) {
     if (in->front() == '\'' && !in_identifier) {
       out += TakeQuoted(in, /*escapes=*/true);
+      continue;
+    }
+    if (in->front() == '`' && !in_identifier && runs_backquotes) {
+      *error = TakeBackquoted(in, variables, &out);
+      if (!error->empty()) break;
       continue;
     }
     const auto value = in_identifier ? std::nullopt : TakeVariable(in, variables);
@@ -119,7 +127,8 @@ std::string TakeWord(std::string_view* in) {
 
 }  // namespace
 
-BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables) {
+BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables,
+                                bool runs_backquotes) {
   BackslashCommand command;
   size_t end = 0;
   while (end < text.size() && !absl::ascii_isspace(text[end])) {
@@ -130,8 +139,8 @@ BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& var
   command.name = text.substr(0, end);
   std::string_view rest = Trim(text.substr(end));
   command.rest = rest;
-  while (!rest.empty()) {
-    command.arguments.push_back(TakeArgument(&rest, variables));
+  while (!rest.empty() && command.error.empty()) {
+    command.arguments.push_back(TakeArgument(&rest, variables, runs_backquotes, &command.error));
     while (!rest.empty() && absl::ascii_isspace(rest.front())) rest.remove_prefix(1);
   }
   return command;

@@ -12,17 +12,20 @@ namespace steno::shell {
 struct BackslashCommand {
   std::string name;  // without the backslash: "d", "dt", "set", "?"
   // As psql: separated by blanks; '...' may hold blanks and the escapes \n \t \\ \' and loses its
-  // quotes; "..." keeps them. Outside of quotes :name stands for a variable.
+  // quotes; "..." keeps them. Outside of quotes :name stands for a variable, and `...` for
+  // the output of a program.
   std::vector<std::string> arguments;
   // Everything behind the name as it was typed, trimmed: for commands that read a whole line.
   std::string rest;
+  std::string error;  // not empty: why a command in backquotes was not run
 
   // The i-th argument, or empty.
   std::string Argument(size_t i) const { return i < arguments.size() ? arguments[i] : ""; }
 };
 
-// `text` is without its backslash.
-BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables = {});
+// `text` is without its backslash. Backquotes are ordinary characters unless `runs_backquotes`.
+BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables = {},
+                                bool runs_backquotes = false);
 
 // What \copy asks for.
 struct CopyCommand {

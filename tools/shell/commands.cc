@@ -64,12 +64,9 @@ void WarnOfCommandInArguments(const BackslashCommand& command, ShellSession* ses
     if (quote != '\0') {
       if (c == quote) quote = '\0';
       if (c == '\\' && quote == '\'') ++i;
-    } else if (c == '\'' || c == '"') {
+    } else if (c == '\'' || c == '"' || c == '`') {
       quote = c;
     } else if (c == '|') {
-      return;
-    } else if (c == '`') {
-      session->Fail("warning: backquotes run no command; pass its output with -v");
       return;
     } else if (c == '\\') {
       const std::string name = rest.substr(i + 1, rest.find_first_of(" \t", i) - i - 1);
@@ -77,6 +74,20 @@ void WarnOfCommandInArguments(const BackslashCommand& command, ShellSession* ses
       session->Fail(fmt::format(R"(warning: \{} is taken as an argument; put \\ before it)", name));
     }
   }
+}
+
+// A skipped branch runs no program. \g parses its own arguments, and the others take a whole line.
+bool RunsBackquotes(const BackslashCommand& command, const Conditionals& conditionals) {
+  const std::string& name = command.name;
+  if (command.rest.find('`') == std::string::npos) return false;
+  if (name == "elif") return conditionals.searching();
+  if (!conditionals.active() || ((name == "o" || name == "out") && command.rest.starts_with('|'))) {
+    return false;
+  }
+  constexpr std::string_view kOthers[] = {"!",        "copy", "ddl", "ef",        "else",
+                                          "endif",    "ev",   "g",   "gx",        "h",
+                                          "restrict", "sf",   "sv",  "unrestrict"};
+  return std::ranges::count(kOthers, name.substr(0, name.find('+'))) == 0;
 }
 
 }  // namespace
@@ -106,7 +117,14 @@ bool RunBackslash(const BackslashCommand& command, ShellSession* session,
   if (entry == nullptr) {
     return session->Fail(fmt::format("invalid command \\{}\nTry \\? for help.", command.name));
   }
-  return entry->run({.command = command, .session = session, .splitter = splitter});
+  if (!RunsBackquotes(command, session->conditionals())) {
+    return entry->run({.command = command, .session = session, .splitter = splitter});
+  }
+  const auto lookup = [session](std::string_view name) { return session->variables().Find(name); };
+  const BackslashCommand expanded =
+      ParseBackslash(command.name + " " + command.rest, lookup, /*runs_backquotes=*/true);
+  if (!expanded.error.empty()) return session->Fail(expanded.error);
+  return entry->run({.command = expanded, .session = session, .splitter = splitter});
 }
 
 std::string CommandHelp() {

@@ -49,7 +49,11 @@ bool Go(const CommandCall& call) {
     }
   }
   const auto lookup = [session](std::string_view name) { return session->variables().Find(name); };
-  if (!target.starts_with('|')) target = ParseBackslash("g " + target, lookup).Argument(0);
+  if (!target.starts_with('|')) {
+    const BackslashCommand file = ParseBackslash("g " + target, lookup, /*runs_backquotes=*/true);
+    if (!file.error.empty()) ok = session->Fail(file.error);
+    target = file.Argument(0);
+  }
   if (ok) ok = target.empty() ? session->RunSql(sql) : session->RunSqlInto(sql, target);
   session->print() = settings;
   return ok;

@@ -207,6 +207,10 @@ Piece StatementSplitter::TakeBackslash() {
   while (line_[at_] != '\n' && line_[at_] != '\r') {
     if (!quoted && line_.compare(at_, 2, "\\\\") == 0) break;
     const char c = line_[at_++];
+    if (c == '`' && !quoted && !in_identifier) {
+      const size_t close = line_.find('`', at_);
+      if (close != std::string::npos) at_ = close + 1;
+    }
     if (c == '\'' && !in_identifier) quoted = !quoted;
     if (c == '"' && !quoted) in_identifier = !in_identifier;
     if (c == '|' && !quoted) has_escapes = false;

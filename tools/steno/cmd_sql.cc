@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
-#include <iostream>
 #include <memory>
 
 #include "absl/strings/ascii.h"
@@ -22,7 +21,6 @@ struct SqlFlags {
   std::vector<std::string> print;
   std::vector<std::string> variables;
   std::vector<std::string> trailing_targets;  // found behind the value of a flag
-  std::string unclear_word;
   std::string format;
   std::string separator = "|";
   bool unaligned = false;
@@ -39,12 +37,8 @@ std::pair<std::string, std::optional<std::string>> SplitSetting(const std::strin
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
-// What the last of several words behind a flag is.
-enum class LastWord : uint8_t {
-  kValue,
-  kTarget,
-  kUnclear,  // taken as a value, with a warning
-};
+// What a further word behind the value of a flag is.
+enum class LastWord : uint8_t { kValue, kTarget };
 
 LastWord BehindCommand(const std::string& text) {
   constexpr std::string_view kOneWordStatements[] = {"abort",      "analyse", "analyze", "begin",
@@ -66,9 +60,8 @@ LastWord BehindFile(const std::string& path) {
   return may_be_script ? LastWord::kValue : LastWord::kTarget;
 }
 
-// Any name can be that of a variable, which is then set to nothing.
 LastWord BehindVariable(const std::string& text) {
-  return SplitSetting(text).second.has_value() ? LastWord::kValue : LastWord::kUnclear;
+  return SplitSetting(text).second.has_value() ? LastWord::kValue : LastWord::kTarget;
 }
 
 LastWord BehindPrintSetting(const std::string& text) {
@@ -84,12 +77,8 @@ void AddRepeatedFlag(CLI::App* command, SqlFlags* flags, const char* names, cons
                      LastWord (*classify)(const std::string&),
                      const std::function<void(const std::string&)>& take) {
   const auto take_all = [flags, classify, take](std::vector<std::string> values) {
-    LastWord last = LastWord::kValue;
-    if (values.size() > 1) {
-      last = shell::IsUrl(values.back()) ? LastWord::kTarget : classify(values.back());
-    }
-    if (last == LastWord::kUnclear) flags->unclear_word = values.back();
-    if (last == LastWord::kTarget) {
+    while (values.size() > 1 &&
+           (shell::IsUrl(values.back()) || classify(values.back()) == LastWord::kTarget)) {
       flags->trailing_targets.push_back(std::move(values.back()));
       values.pop_back();
     }
@@ -149,10 +138,6 @@ shell::ShellOptions OptionsOf(const SqlFlags& flags) {
     options.connection.url = target;
   } else if (!target.empty()) {
     options.connection.database = target;
-  }
-  if (!flags.unclear_word.empty() && target.empty() && options.connection.database.empty()) {
-    std::cerr << "steno: warning: \"" << flags.unclear_word
-              << "\" is taken as a variable; name a database with --database\n";
   }
   for (const std::string& text : flags.variables) {
     const auto [name, value] = SplitSetting(text);

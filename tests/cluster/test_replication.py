@@ -381,17 +381,27 @@ class ReplicationTest(unittest.TestCase):
     def test_standby_with_few_senders_in(self) -> None:
         with r.Postgres(18) as pg:
             r.rows(pg.url, "ALTER SYSTEM SET max_wal_senders = 2")
-            pg.back_up()  # restarts it
+            pg.restart()
             for url in (pg.url, self.steno):
                 r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
             r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p "
                                "WITH (enabled = false, copy_data = false)")
+            pg.back_up()
+            self.advance_log(pg.url, beyond=pg.url)
             r.rows(pg.url, "CHECKPOINT; SET synchronous_commit = on; INSERT INTO t VALUES (1)")
             pg.become_standby()
             r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} ENABLE")
             self.addCleanup(r.rows, self.steno, f"ALTER SUBSCRIPTION {self.name} DISABLE")
             r.wait_until_equal(pg.url, self.steno, "t")
             self.assertEqual([(1,)], r.rows(pg.url, "SELECT count(*) FROM pg_stat_replication"))
+            r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} DISABLE")
+            pg.restore()
+            pg.fail_over()
+            r.rows(pg.url, "INSERT INTO t VALUES (2)")
+            for _ in range(3):
+                self.advance_log(pg.url, beyond=pg.url)
+            r.rows(self.steno, f"ALTER SUBSCRIPTION {self.name} ENABLE")
+            self.wait_for_error("the publisher has another log")
 
     def test_silent_first_host_in(self) -> None:
         self.both("CREATE TABLE t (id int PRIMARY KEY)")

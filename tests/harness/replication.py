@@ -44,6 +44,10 @@ class Postgres(logic_servers.PostgresServer):
             if standby:
                 (self._data / "standby.signal").touch()
 
+    def restart(self) -> None:
+        with self._stopped():
+            pass
+
     def become_standby(self) -> None:
         with self._stopped():
             (self._data / "standby.signal").touch()

@@ -155,11 +155,11 @@ Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
   if (second.has_value()) {
     checked.standby = *std::move(second);
   } else {
-    // A subscription must work with a single WAL sender.
+    // A subscription must work with a single WAL sender. If its stream goes on into a new timeline,
+    // the next connection takes the position for one of this timeline, and may refuse it.
     CO_RETURN_IF_ERROR(job->CheckStop());
     LOG_WARN("subscriber: cannot follow a standby's timeline subscription={} error={}",
              job->subscription.name, second.error().message);
-    checked.log.timeline = 0;
   }
   co_return std::move(checked);
 }

@@ -26,6 +26,34 @@ class NewTablesTest(unittest.TestCase):
         self.assertEqual("20|3", self.node.sql(
             "SELECT n_tup_ins, n_tup_del FROM pg_stat_user_tables WHERE relname = 'copied'"))
 
+    def assert_fails(self, cursor, sqlstate: str, *statements: str) -> None:
+        for statement in statements:
+            with self.subTest(statement):
+                with self.assertRaises(psycopg2.Error) as caught:
+                    cursor.execute(statement)
+                self.assertEqual(sqlstate, caught.exception.pgcode, caught.exception)
+
+    def test_settings_that_would_change_results_are_refused(self) -> None:
+        cursor = self.connect()
+        for setting in ("lc_monetary = 'de_DE.UTF-8'", "lc_monetary = 'en_US'", "lc_numeric = 'de_DE'",
+                        "LC_TIME = 'fr_FR'", "timezone_abbreviations = 'India'", "array_nulls = off",
+                        "transform_null_equals = 1"):
+            self.assert_fails(cursor, "0A000", f"SET {setting}", f"ALTER ROLE root SET {setting}",
+                              f"CREATE FUNCTION f() RETURNS int LANGUAGE sql SET {setting} RETURN 1")
+        self.assert_fails(cursor, "0A000", "SELECT set_config('array_nulls', 'off', true)")
+        with self.assertRaisesRegex(psycopg2.OperationalError, "array_nulls = off is not supported"):
+            psycopg2.connect(self.node.url, options="-c array_nulls=off")
+        cursor.execute("""SET lc_monetary = 'C'; SET lc_numeric = 'en_US.UTF-8'; SET lc_time = 'en_GB.utf8';
+                          SET timezone_abbreviations = 'Default'; SET array_nulls = true;
+                          SET transform_null_equals = off; SET LOCAL timezone_abbreviations TO DEFAULT""")
+        self.assertEqual([], cursor.connection.notices)
+
+    def test_a_restored_function_keeps_its_set_clause(self) -> None:
+        with contextlib.closing(psycopg2.connect(self.node.url, options="-c steno.run_as_owner=on")) as tool:
+            tool.cursor().execute("CREATE FUNCTION old() RETURNS int LANGUAGE sql SET lc_time = 'de_DE' RETURN 1")
+            tool.commit()
+        self.assertEqual("1", self.node.sql("SELECT old()"))
+
     def test_an_unknown_option_warns(self) -> None:
         cursor = self.connect()
         cursor.execute("CREATE TABLE known (a int) WITH (fillfactor = 70, toast.autovacuum_enabled = off)")

@@ -170,8 +170,7 @@ class NodeTest(unittest.TestCase):
 
     def test_settings_without_effect_warn(self):
         for setting in ("work_mem = '1GB'", "join_collapse_limit = 2", "log_statement = 'all'",
-                        "array_nulls = off", "transform_null_equals = on", "temp_file_limit = 1",
-                        "quote_all_identifiers = on", "timezone_abbreviations = 'India'",
+                        "temp_file_limit = 1", "quote_all_identifiers = on",
                         "plan_cache_mode = force_custom_plan", "tcp_keepalives_idle = 60",
                         "log_lock_waits = on", "plpgsql.extra_errors = 'all'"):
             self.assertRegex(self.client.run("SET " + setting), "^WARNING: .* has no effect", setting)

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "base/status_macros.h"
 #include "sql/catalog/plan_methods.h"
 #include "sql/settings/audit_settings.h"
 #include "sql/settings/settings_table.h"
@@ -66,16 +67,27 @@ constexpr std::string_view kAbsentFeatures[] = {"enable_async_append",
                                                 "synchronize_seqscans",
                                                 "update_process_title"};
 
+// Steno has one behaviour for each of these, and results depend on it.
+constexpr std::string_view kFixedSettings[] = {
+    "array_nulls",          "lc_monetary", "lc_numeric", "lc_time", "timezone_abbreviations",
+    "transform_null_equals"};
+
+// Whether the locale formats the category `name` as Steno does. "" is the server's own locale.
+bool IsBuiltInLocale(std::string_view name, std::string_view value) {
+  const std::string_view locale = value.substr(0, value.find('.'));
+  if (value.empty() || locale == "C" || locale == "POSIX") return true;
+  // Even en_US changes the currency symbol of to_char().
+  if (name == "lc_monetary") return false;
+  if (locale == "en_US" || locale == "en-US" || locale == "English_United States") return true;
+  return (name == "lc_messages" || name == "lc_time") && locale.starts_with("en_");
+}
+
 bool DescribesSteno(const SettingDefinition& setting, const std::string& value) {
   const std::string& name = setting.name;
   const SqlResult<std::string> standard = CanonicalSetting(setting, setting.default_value);
   if (standard.has_value() && *standard == value) return true;
   if (std::ranges::count(kAbsentFeatures, name) > 0) return value == "off" || value == "0";
-  if (name.starts_with("lc_")) {
-    const bool english = name == "lc_messages" || name == "lc_time";
-    return value == "C" || value == "POSIX" || value.starts_with("C.") ||
-           (english && value.starts_with("en_"));
-  }
+  if (name.starts_with("lc_")) return IsBuiltInLocale(name, value);
   // A search of vectors always goes on until it has enough rows, and sorts them.
   if (name.ends_with(".iterative_scan")) return true;
   // A commit always waits for a majority, and is visible on every node.
@@ -121,6 +133,15 @@ std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view
                     " changes plans.");
   }
   return NoEffect(setting->name);
+}
+
+SqlStatus CheckIgnorable(std::string_view name, std::string_view value) {
+  const SettingDefinition* const setting = FindSettingDefinition(name);
+  if (setting == nullptr || std::ranges::count(kFixedSettings, setting->name) == 0) return {};
+  ASSIGN_OR_RETURN(const std::string canonical, CanonicalSetting(*setting, value));
+  if (DescribesSteno(*setting, canonical)) return {};
+  return errors::FeatureNotSupported(setting->name + " = " + canonical + " is not supported")
+      .WithHint("Keep the default value of this parameter.");
 }
 
 }  // namespace steno::sql

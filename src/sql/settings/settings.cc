@@ -13,6 +13,7 @@
 #include "sql/catalog/name_list.h"
 #include "sql/parser/parser.h"
 #include "sql/settings/fences.h"
+#include "sql/settings/ignored_settings.h"
 #include "sql/settings/priority.h"
 #include "sql/settings/restricted_kinds.h"
 #include "sql/settings/setting_descriptions.h"
@@ -411,6 +412,7 @@ void Settings::SetInitial(const std::string& name, const std::string& value) {
 }
 
 SqlStatus Settings::SetStartup(std::string_view name, std::string_view value) {
+  RETURN_IF_ERROR(CheckIgnorable(name, value));
   ASSIGN_OR_RETURN(auto kept, Canonical(name, value, /*startup=*/true));
   startup_[kept.first] = std::move(kept.second);
   set_by_client_.push_back(kept.first);

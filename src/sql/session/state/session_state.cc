@@ -206,6 +206,7 @@ void SessionState::NoteLockWait(bool waits) {
 
 SqlStatus SessionState::SetSetting(std::string_view name, std::string_view value, bool local) {
   RETURN_IF_ERROR(CheckModeChange(name, value, this));
+  RETURN_IF_ERROR(CheckIgnorable(name, value));
   identity_.ClaimIfPrivileged(name);
   if (IsHiddenBy(function_path_, name)) {
     ASSIGN_OR_RETURN(std::string text, settings_.Check(name, value));

@@ -96,6 +96,7 @@ SqlStatus ChangeInitial(const ast::Statement& change, std::map<std::string, std:
     return {};
   }
   ASSIGN_OR_RETURN(const std::string kept, state->settings().Check(name, text));
+  RETURN_IF_ERROR(CheckIgnorable(name, text));
   // A value for one database would override the role's own.
   if (MayOnlyLower(name, state->settings()) && kept != kLowPriority) {
     return MayNotRaisePriority();

@@ -14,6 +14,7 @@
 #include "sql/session/utility/event_firing.h"
 #include "sql/session/utility/handlers.h"
 #include "sql/session/utility/session_schema_host.h"
+#include "sql/settings/ignored_settings.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
 
@@ -115,6 +116,27 @@ void WarnOfSkippedTemporarySchema(const DdlRow& row, const std::vector<std::stri
       errors::Make("01000", message).WithHint("Name the schema, or write TEMP for a relation."));
 }
 
+// Checks the SET clauses of a function. A restore must accept those that a backup has, so the
+// session of a tool only gets a warning.
+SqlStatus CheckSetClauses(const ast::Statement& statement, const SchemaContext& context) {
+  const std::vector<ast::Option>* options = nullptr;
+  if (statement.kind == ast::StatementKind::kCreateRoutine) {
+    options = &ast::As<ast::CreateRoutineStatement>(statement).options;
+  } else if (statement.kind == ast::StatementKind::kRoutine) {
+    options = &ast::As<ast::RoutineStatement>(statement).options;
+  } else {
+    return {};
+  }
+  for (const ast::Option& option : *options) {
+    if (option.name != "set" || option.list.size() < 2) continue;
+    const SqlStatus checked = CheckIgnorable(option.list[0], option.list[1]);
+    if (checked.has_value()) continue;
+    if (!context.scope.run_as_owner) return checked;
+    context.notice("WARNING", checked.error());
+  }
+  return {};
+}
+
 struct DdlCall {
   const ast::Statement* statement;
   const DdlRow* row;
@@ -145,6 +167,7 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   view.ReadAnew();
   context.view = &view;
   const SessionTypes::Following following(&state->types(), &context.view);
+  CO_RETURN_IF_ERROR(CheckSetClauses(*ddl->statement, context));
   SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
   state->notices().SendWarnings(call->out);
   // A retry would meet that index or add a second one. A transaction without reads needs none.

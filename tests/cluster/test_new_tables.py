@@ -54,14 +54,23 @@ class NewTablesTest(unittest.TestCase):
             tool.commit()
         self.assertEqual("1", self.node.sql("SELECT old()"))
 
-    def test_an_unknown_option_warns(self) -> None:
+    def test_an_option_that_would_be_ignored_is_refused(self) -> None:
         cursor = self.connect()
         cursor.execute("CREATE TABLE known (a int) WITH (fillfactor = 70, toast.autovacuum_enabled = off)")
         self.assertEqual([], cursor.connection.notices)
-        cursor.execute("CREATE TABLE misspelled (a int) WITH (num_replica = 5)")
-        cursor.execute("ALTER TABLE known SET (num_replica = 5)")
-        cursor.execute("CREATE TABLE selected WITH (num_replica = 5) AS SELECT 1")
-        self.assertEqual(3, sum('"num_replica"' in notice for notice in cursor.connection.notices))
+        self.assert_fails(cursor, "22023", "CREATE TABLE misspelled (a int) WITH (num_replica = 5)",
+                          "ALTER TABLE known SET (num_replica = 5)",
+                          "CREATE TABLE selected WITH (num_replica = 5) AS SELECT 1",
+                          "CREATE INDEX ON known (a) WITH (num_replicas = 5)",
+                          "CREATE TABLE keyed (a int, PRIMARY KEY (a) WITH (num_replicas = 5))",
+                          "ALTER TABLE known ADD UNIQUE (a) WITH (nosuch = 5)")
+        cursor.execute("CREATE INDEX ON known (a) WITH (fillfactor = 70, deduplicate_items = off)")
+        self.assert_fails(cursor, "22023", "ALTER INDEX known_a_idx SET (num_replicas = 5)",
+                          "ALTER TABLE known ADD EXCLUDE (a WITH =) WITH (nosuch = 5)")
+        cursor.execute("CREATE TABLE parted (a int) PARTITION BY LIST (a)")
+        self.assert_fails(cursor, "0A000", "ALTER TABLE parted SET (num_replicas = 5)",
+                          "CREATE TABLE five (a int) PARTITION BY LIST (a) WITH (num_replicas = 5)")
+        cursor.execute("CREATE TABLE part PARTITION OF parted DEFAULT WITH (num_replicas = 1)")
 
     def test_an_extension_outlives_a_session_with_a_temporary_table(self) -> None:
         self.connect().execute("CREATE TEMP TABLE scratch (n int); CREATE EXTENSION citext")

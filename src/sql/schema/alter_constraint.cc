@@ -206,7 +206,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
         sqlstate::kInvalidTableDefinition,
         fmt::format("multiple primary keys for table \"{}\" are not allowed", table->name));
   }
-  WarnOfIndexOptions(constraint->storage, context);
+  CO_RETURN_IF_ERROR(CheckIndexOptions(constraint->storage));
   CO_RETURN_IF_ERROR(
       co_await CheckTablespaceOfIndex(constraint->tablespace, table->tablespace, context));
   std::string name = constraint->name;

@@ -419,6 +419,7 @@ Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry fou
       done = co_await CheckTablespaceOfIndex(action.text, KeyIdOf(table).tablespace, context);
     } else if (action.type == Type::kSetOptions || action.type == Type::kResetOptions ||
                action.type == Type::kOwnerTo) {
+      if (action.type == Type::kSetOptions) CO_RETURN_IF_ERROR(CheckIndexOptions(action.options));
       NoteNoEffect("this form of ALTER INDEX", context);
     } else {
       done = Unsupported("this form of ALTER INDEX");

@@ -337,7 +337,7 @@ Task<SqlResult<bool>> IsTemporaryTable(const ast::QualifiedName* name, SchemaCon
 Task<SqlResult<std::string>> CreateIndex(const ast::CreateIndexStatement* create,
                                          SchemaContext* context) {
   CO_RETURN_IF_ERROR(CheckMethod(*create));
-  WarnOfIndexOptions(create->storage, context);
+  CO_RETURN_IF_ERROR(CheckIndexOptions(create->storage));
   if (create->concurrently && !context->alone) {
     context->notice("NOTICE", errors::Make("00000",
                                            "CONCURRENTLY has no effect inside a transaction block; "

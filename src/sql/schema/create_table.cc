@@ -196,7 +196,7 @@ Task<SqlStatus> AddKey(const Key* key, TableDescriptor* table, std::vector<std::
 Task<SqlStatus> AddKeys(const TableBuilder* builder, TableDescriptor* table,
                         std::vector<std::string>* names, SchemaContext* context) {
   for (const Key& key : builder->keys) {
-    WarnOfIndexOptions(key.constraint->storage, context);
+    CO_RETURN_IF_ERROR(CheckIndexOptions(key.constraint->storage));
     CO_RETURN_IF_ERROR(
         co_await CheckTablespaceOfIndex(key.constraint->tablespace, table->tablespace, context));
     SqlStatus added = co_await AddKey(&key, table, names, context);

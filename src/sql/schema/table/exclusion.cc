@@ -7,6 +7,7 @@
 #include "sql/catalog/rows/index_method.h"
 #include "sql/exec/write/exclusions.h"
 #include "sql/schema/alter_table.h"
+#include "sql/schema/table/table_options.h"
 #include "sql/schema/tablespace/resolve.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
@@ -63,6 +64,7 @@ Task<SqlStatus> AddExclusion(const ast::Constraint* constraint, TableDescriptor*
                                           "\" does not support exclusion constraints");
   }
   CO_RETURN_IF_ERROR(CheckMethod(create));
+  CO_RETURN_IF_ERROR(CheckIndexOptions(constraint->storage));
   CO_RETURN_IF_ERROR(
       co_await CheckTablespaceOfIndex(constraint->tablespace, table->tablespace, context));
   for (const ast::IndexElement& element : create.elements) {

@@ -12,7 +12,7 @@
 namespace steno::sql {
 namespace {
 
-// Dumps and migrations have these, so they give no warning.
+// Dumps and migrations have these. They change no result.
 constexpr std::string_view kPostgresTableOptions[] = {"autovacuum_analyze_scale_factor",
                                                       "autovacuum_analyze_threshold",
                                                       "autovacuum_enabled",
@@ -41,9 +41,26 @@ constexpr std::string_view kPostgresTableOptions[] = {"autovacuum_analyze_scale_
 
 bool IsKnownTableOption(std::string_view name) {
   constexpr std::string_view kToast = "toast.";
-  if (name == kNumReplicas) return true;
+  if (name == kNumReplicas || name == ForeignKeysOffOption().first) return true;
   if (name.starts_with(kToast)) name.remove_prefix(kToast.size());
   return std::ranges::count(kPostgresTableOptions, name) > 0;
+}
+
+// The options of PostgreSQL's index methods, and of vector indexes, which check their own.
+constexpr std::string_view kKnownIndexOptions[] = {
+    "autosummarize",   "buffering",  "cell_size",       "deduplicate_items",
+    "ef_construction", "fastupdate", "fillfactor",      "gin_pending_list_limit",
+    "lists",           "m",          "pages_per_range", "vacuum_cleanup_index_scale_factor"};
+
+SqlError UnrecognizedOption(const std::string& name) {
+  return errors::InvalidParameterValue("unrecognized parameter \"" + name + "\"");
+}
+
+SqlStatus CheckOptionApplies(const std::string& name, const TableDescriptor& table) {
+  if (!IsKnownTableOption(name)) return UnrecognizedOption(name);
+  if (name != kNumReplicas || !table.is_partitioned()) return {};
+  return errors::FeatureNotSupported("num_replicas is not supported on a partitioned table")
+      .WithHint("Set it on each partition.");
 }
 
 }  // namespace
@@ -59,25 +76,24 @@ Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDe
       if (table->enforces_foreign_keys) context->notice("WARNING", ForeignKeysStayOn());
       continue;
     }
-    if (!IsKnownTableOption(option.name)) {
-      context->notice("WARNING",
-                      errors::Make("01000", "unrecognized parameter \"" + option.name + "\"")
-                          .WithDetail("It is stored, but has no effect."));
-    }
-    if (option.name == kNumReplicas && table->is_partitioned()) {
-      context->notice("WARNING",
-                      errors::Make("01000", "num_replicas has no effect on a partitioned table")
-                          .WithHint("Set it on each partition."));
+    if (const SqlStatus applies = CheckOptionApplies(option.name, *table); !applies.has_value()) {
+      // Earlier releases stored any option, and a restore must accept their backups.
+      if (!context->scope.run_as_owner) co_return applies;
+      context->notice("WARNING", applies.error());
     }
     table->options.emplace_back(option.name, option.text);
   }
   co_return SqlStatus();
 }
 
-void WarnOfIndexOptions(const std::vector<ast::Option>& options, SchemaContext* context) {
-  if (std::ranges::count(options, kNumReplicas, &ast::Option::name) == 0) return;
-  context->notice("WARNING", errors::Make("01000", "num_replicas has no effect on an index")
-                                 .WithHint("Set it on the table, which includes its indexes."));
+SqlStatus CheckIndexOptions(const std::vector<ast::Option>& options) {
+  for (const ast::Option& option : options) {
+    if (std::ranges::count(kKnownIndexOptions, option.name) > 0) continue;
+    if (option.name != kNumReplicas) return UnrecognizedOption(option.name);
+    return UnrecognizedOption(option.name)
+        .WithHint("Set it on the table, which includes its indexes.");
+  }
+  return {};
 }
 
 SqlError ForeignKeysStayOn() {

@@ -7,12 +7,12 @@
 
 namespace steno::sql {
 
-// Stores the options in place of those with the same names. Warns of unknown ones. 22023.
+// Stores the options in place of those with the same names. 22023, 0A000.
 Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDescriptor* table,
                                 SchemaContext* context);
 
-// Warns of num_replicas among the options of an index or a key.
-void WarnOfIndexOptions(const std::vector<ast::Option>& options, SchemaContext* context);
+// Checks the names of the options of an index or a key. 22023.
+SqlStatus CheckIndexOptions(const std::vector<ast::Option>& options);
 
 // The warning for a role that tries to turn off foreign keys and is no superuser.
 SqlError ForeignKeysStayOn();

@@ -42,13 +42,9 @@ class DefinitionsTest(Psycopg3Test):
                 "column aliases in policy k on table p may now name other columns",
                 keys_off + "CREATE TABLE c (a int REFERENCES p)":
                 'foreign key "c_a_fkey" is not enforced for changes to "p"',
-                emptied + "CREATE TEMP TABLE c (a int REFERENCES p)":
-                'each commit deletes the rows that "c_a_fkey" references',
                 emptied + "CREATE TEMP TABLE c (a int REFERENCES p) ON COMMIT DELETE ROWS": None,
                 "CREATE TEMP SEQUENCE s; CREATE TABLE c (a int DEFAULT nextval('s')); TRUNCATE c":
                 "table c depends on a temporary object",
-                "SET search_path = pg_temp, public; CREATE TABLE p (); CREATE TEMP TABLE c ()":
-                '"p" is permanent, although search_path begins with pg_temp',
                 "CREATE TEMP TABLE c (); CREATE TABLE p ()": None,
                 collated + "DROP COLLATION k": '"d" still uses a dropped collation',
                 collated + "CREATE COLLATION l FROM k; DROP COLLATION k": None,

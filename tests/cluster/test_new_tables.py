@@ -72,6 +72,30 @@ class NewTablesTest(unittest.TestCase):
                           "CREATE TABLE five (a int) PARTITION BY LIST (a) WITH (num_replicas = 5)")
         cursor.execute("CREATE TABLE part PARTITION OF parted DEFAULT WITH (num_replicas = 1)")
 
+    def test_a_key_to_a_table_that_commits_empty_is_refused(self) -> None:
+        cursor = self.connect()
+        cursor.execute("CREATE TEMP TABLE p (a int PRIMARY KEY) ON COMMIT DELETE ROWS; CREATE TEMP TABLE c (a int)")
+        self.assert_fails(cursor, "0A000", "CREATE TEMP TABLE d (a int REFERENCES p)",
+                          "ALTER TABLE c ADD FOREIGN KEY (a) REFERENCES p")
+        cursor.execute("INSERT INTO c VALUES (1); CREATE TEMP TABLE d (a int REFERENCES p) ON COMMIT DELETE ROWS")
+        parted = "CREATE TEMP TABLE q (a int PRIMARY KEY) PARTITION BY LIST (a);"
+        leaf = "CREATE TEMP TABLE q1 PARTITION OF q DEFAULT ON COMMIT DELETE ROWS;"
+        key = "CREATE TEMP TABLE e (a int REFERENCES q);"
+        self.assert_fails(cursor, "0A000", parted + leaf + key, parted + key + leaf)
+
+    def test_pg_temp_first_in_the_path_makes_nothing_permanent(self) -> None:
+        cursor = self.connect()
+        for path in ("pg_temp, public", "nosuch, pg_temp, public"):
+            cursor.execute(f"SET search_path = {path}")
+            self.assert_fails(cursor, "0A000", "CREATE TABLE by_path ()", "SELECT 1 INTO by_path",
+                              "CREATE SEQUENCE by_path", "CREATE VIEW by_path AS SELECT 1")
+        cursor.execute("CREATE TEMP TABLE by_word (); CREATE TABLE public.by_name ()")
+        cursor.execute("SET search_path = public, pg_temp; CREATE TABLE by_path ()")
+
+    def test_an_extension_needs_its_schema(self) -> None:
+        self.assert_fails(self.connect(), "3F000", "CREATE EXTENSION hstore SCHEMA nosuch",
+                          "CREATE EXTENSION pg_cron SCHEMA nosuch")
+
     def test_an_extension_outlives_a_session_with_a_temporary_table(self) -> None:
         self.connect().execute("CREATE TEMP TABLE scratch (n int); CREATE EXTENSION citext")
         self.assertEqual("1", self.node.sql("SELECT count(*) FROM pg_extension WHERE extname = 'citext'"))

@@ -158,13 +158,13 @@ Task<SqlStatus> TryToPlace(const Extension* extension, std::string schema, Schem
   co_return SqlStatus();
 }
 
-// Scripts may name a schema that does not exist or cannot be chosen, so that is only a warning.
+// PostgreSQL needs no privilege on the present schema, so the lack of one is only a warning.
 Task<SqlStatus> PlaceNewExtension(const Extension* extension, std::string schema,
                                   SchemaContext* context) {
   const SqlStatus placed = co_await TryToPlace(extension, schema, context);
   if (placed.has_value()) co_return SqlStatus();
   const SqlError& why = placed.error();
-  if (why.sqlstate != "3F000" && why.sqlstate != sqlstate::kObjectNotInPrerequisiteState &&
+  if (why.sqlstate != sqlstate::kObjectNotInPrerequisiteState &&
       why.sqlstate != sqlstate::kInsufficientPrivilege) {
     co_return why;
   }
@@ -235,6 +235,9 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
   } else {
     const bool is_cron = extension->name == kCronExtension;
     if (is_cron) CO_RETURN_IF_ERROR(co_await CreateCronObjects(context));
+    if (is_cron && !create->schema.empty()) {
+      CO_RETURN_IF_ERROR(co_await SchemaForExtension(create->schema, context));
+    }
     PutComment(context->txn, MarkOf(*extension, context->scope.database_id),
                std::string(extension->comment));
     NoteObjects({{{ObjectKind::kExtension, extension->oid}, create->name}}, /*dropped=*/false,

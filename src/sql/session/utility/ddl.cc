@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "sql/catalog/temporary.h"
+#include "sql/schema/access/privileges.h"
 #include "sql/schema/ddl_table.h"
 #include "sql/schema/index/vector_upkeep.h"
 #include "sql/schema/schema_change.h"
@@ -83,37 +84,83 @@ Task<SqlStatus> RunWithoutClient(std::function<Task<SqlStatus>(SchemaContext*)> 
   co_return done;
 }
 
-// ON COMMIT DELETE ROWS runs no foreign key checks or actions.
-void WarnOfOrphansAtCommit(const TemporaryStore& store, const SchemaContext& context) {
-  using enum TemporaryStore::OnCommit;
-  for (const auto& [id, relation] : context.relations) {
-    const TablePtr table = AsTable(relation);
-    if (table == nullptr || table->is_partitioned() || store.OnCommitOf(id) != kKeep) continue;
-    for (const ConstraintDescriptor& key : table->constraints) {
-      if (store.OnCommitOf(key.referenced_table) != kDeleteRows) continue;
-      context.notice(
-          "WARNING",
-          errors::Make("01000", "each commit deletes the rows that \"" + key.name + "\" references")
-              .WithHint("Create table \"" + table->name + "\" with ON COMMIT DELETE ROWS too."));
-    }
-  }
+// Returns null for anything but a temporary table.
+Task<SqlResult<TablePtr>> ReadTemporaryTable(DescriptorId id, kv::Txn* txn) {
+  if (!IsTemporary(id)) co_return TablePtr();
+  CO_ASSIGN_OR_RETURN(const auto stored, co_await Catalog::ReadDescriptor(txn, id, /*lock=*/false));
+  const auto* const table = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr;
+  if (table == nullptr) co_return TablePtr();
+  co_return TablePtr(std::make_shared<const TableDescriptor>(*table));
 }
 
-// PostgreSQL would make the object temporary. Here that would discard rows that earlier releases
-// have kept.
-void WarnOfSkippedTemporarySchema(const DdlRow& row, const std::vector<std::string>& path,
-                                  const SchemaContext& context) {
-  if (path.empty() || path[0] != kTemporarySchema || row.targets.empty()) return;
-  const DdlTarget& target = row.targets[0];
-  if (target.lookup != DdlTarget::Lookup::kNew || !target.name.schema.empty() ||
-      context.host->creates_temporary()) {
-    return;
+// Whether one of the tables, or of their partitions, stores rows and has ON COMMIT DELETE ROWS.
+// With `emptied` false, whether one stores rows and lacks it.
+Task<SqlResult<bool>> HasLeafOnCommit(std::vector<DescriptorId> ids, bool emptied,
+                                      const TemporaryStore* store, kv::Txn* txn) {
+  for (size_t i = 0; i < ids.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(const TablePtr table, co_await ReadTemporaryTable(ids[i], txn));
+    if (table == nullptr) continue;
+    const bool is_emptied = store->OnCommitOf(table->id) == TemporaryStore::OnCommit::kDeleteRows;
+    if (!table->is_partitioned() && is_emptied == emptied) co_return true;
+    for (const Partition& part : table->partitioning.partitions) ids.push_back(part.id);
   }
-  const std::string message =
-      "\"" + target.name.name + "\" is permanent, although search_path begins with pg_temp";
-  context.notice(
-      "WARNING",
-      errors::Make("01000", message).WithHint("Name the schema, or write TEMP for a relation."));
+  co_return false;
+}
+
+// ON COMMIT DELETE ROWS runs no foreign key checks or actions.
+Task<SqlStatus> CheckNoOrphansAtCommit(const TemporaryStore* store, const SchemaContext* context) {
+  // The changed tables, those that they reference, and the ancestors of both.
+  std::vector<DescriptorId> ids;
+  for (const auto& [id, relation] : context->relations) {
+    const TablePtr table = AsTable(relation);
+    if (table == nullptr || !IsTemporary(id)) continue;
+    ids.push_back(id);
+    for (const ConstraintDescriptor& key : table->constraints) ids.push_back(key.referenced_table);
+  }
+  kv::Txn* const txn = context->txn;
+  for (size_t i = 0; i < ids.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(const TablePtr table, co_await ReadTemporaryTable(ids[i], txn));
+    if (table == nullptr) continue;
+    ids.push_back(table->partition_of);
+    CO_ASSIGN_OR_RETURN(
+        const bool keeps_references,
+        co_await HasLeafOnCommit(table->referencing_tables, /*emptied=*/false, store, txn));
+    if (!keeps_references) continue;
+    std::vector<DescriptorId> own(1, table->id);
+    CO_ASSIGN_OR_RETURN(const bool loses_rows,
+                        co_await HasLeafOnCommit(std::move(own), /*emptied=*/true, store, txn));
+    if (!loses_rows) continue;
+    co_return errors::FeatureNotSupported("unsupported ON COMMIT and foreign key combination")
+        .WithDetail("Each commit would delete referenced rows of \"" + table->name + "\".")
+        .WithHint("Create the referencing tables with ON COMMIT DELETE ROWS too.");
+  }
+  co_return SqlStatus();
+}
+
+// PostgreSQL makes an object temporary if pg_temp is the first usable schema of the path. Doing so
+// here would discard the rows of programs for which earlier releases made permanent tables.
+Task<SqlStatus> CheckNotTemporaryByPath(const DdlRow* row, std::vector<std::string> path,
+                                        SchemaContext* context) {
+  if (row->targets.empty() || std::ranges::count(path, kTemporarySchema) == 0)
+    co_return SqlStatus();
+  const DdlTarget& target = row->targets[0];
+  if (target.lookup != DdlTarget::Lookup::kNew || !target.name.schema.empty())
+    co_return SqlStatus();
+  for (const std::string& name : path) {
+    if (name == kTemporarySchema) break;
+    if (name == "pg_catalog" || name == "information_schema") co_return SqlStatus();
+    CO_ASSIGN_OR_RETURN(const auto schema, co_await Catalog::FindSchema(
+                                               context->txn, context->scope.database_id, name));
+    if (!schema.has_value()) continue;
+    CO_ASSIGN_OR_RETURN(const bool uses,
+                        co_await MayUsePlace(schema->id, privilege::kUsage, context));
+    CO_ASSIGN_OR_RETURN(const bool creates,
+                        co_await MayUsePlace(schema->id, privilege::kCreate, context));
+    if (uses || creates) co_return SqlStatus();
+  }
+  co_return errors::FeatureNotSupported("creating \"" + target.name.name +
+                                        "\" in pg_temp through search_path is not supported")
+      .WithHint("Name the schema, or write TEMP for a relation.");
 }
 
 // Checks the SET clauses of a function. A restore must accept those that a backup has, so the
@@ -168,6 +215,7 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   context.view = &view;
   const SessionTypes::Following following(&state->types(), &context.view);
   CO_RETURN_IF_ERROR(CheckSetClauses(*ddl->statement, context));
+  CO_RETURN_IF_ERROR(co_await CheckNotTemporaryByPath(ddl->row, state->search_path(), &context));
   SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
   state->notices().SendWarnings(call->out);
   // A retry would meet that index or add a second one. A transaction without reads needs none.
@@ -180,9 +228,8 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   CO_RETURN_IF_ERROR(tag);
   if (ddl->statement->kind == ast::StatementKind::kCreateTable ||
       ddl->statement->kind == ast::StatementKind::kAlterTable) {
-    WarnOfOrphansAtCommit(state->temporary(), context);
+    CO_RETURN_IF_ERROR(co_await CheckNoOrphansAtCommit(&state->temporary(), &context));
   }
-  WarnOfSkippedTemporarySchema(*ddl->row, state->search_path(), context);
   layouts.Follow(context.relations, view);
   CO_RETURN_IF_ERROR(co_await NoteSubject(&ddl->row->events, &context));
   if (ddl->statement->kind == ast::StatementKind::kCheck) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "base/logging/entry.h"
+#include "sql/audit/secrets.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
@@ -163,17 +164,20 @@ Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) 
   Frame& frame = frames_.emplace_back();
   if (awaits_settings() && frames_.size() == 1) co_await TryApplySettings();
   frame.settings = state_.settings().audit();
-  frame.has_secret = inherits_secret;
   const ast::Statement* const tree = call->tree();
   if (tree == nullptr) co_return SqlStatus();  // a cursor, which its DECLARE has recorded
   const std::string text = OwnTextOf(*call->statement);
-  frame.has_secret |= MayHoldSecret(text);
+  // The expressions of code that handles a secret may compute it. A statement that uses a table
+  // loses only its own secrets, whatever code it is in.
+  frame.has_secret = frames_.size() > 1 && (inherits_secret || HandlesSecrets(text)) &&
+                     OnlyPassesValues(text, tree->kind);
   const ast::ExecuteStatement* const execute = ExecuteWithin(*tree);
   if (execute != nullptr) frame.executed = statements_.Find(execute->name);
-  if (frame.executed != nullptr && frame.executed->source != nullptr) {
-    frame.has_secret |= MayHoldSecret(*frame.executed->source);
-  }
-  frame.statement.text = frame.has_secret ? WithoutStrings(text) : text;
+  const bool passes_keys = frame.executed != nullptr && frame.executed->statement() != nullptr &&
+                           !FindSecretParameters(OwnTextOf(*frame.executed)).numbers.empty();
+  frame.statement.text =
+      frame.has_secret || passes_keys ? WithoutStrings(text) : WithoutSecrets(text, tree->kind);
+  if (tree->kind == ast::StatementKind::kDo) frame.has_secret = frame.statement.text != text;
   const Portal* const portal = call->portal;
   if (portal != nullptr && (portal->ended || portal->execution != nullptr)) co_return SqlStatus();
   frame.has_literals = call->statement->shared != nullptr;
@@ -238,8 +242,7 @@ Task<SqlStatus> Auditor::RecordPlan(const PlannedStatement* plan,
   if (frames_.empty()) co_return SqlStatus();
   Frame& frame = frames_.back();
   if (const PreparedPtr executed = std::exchange(frame.executed, nullptr)) {
-    const std::string text = OwnTextOf(*executed);
-    frame.statement.text = frame.has_secret ? WithoutStrings(text) : text;
+    frame.statement.text = WithoutSecrets(OwnTextOf(*executed), executed->statement()->kind);
     frame.has_written = false;
   }
   if (!frame.has_literals) SetParameters(plan->parameters, *parameters);
@@ -277,7 +280,17 @@ Task<SqlStatus> Auditor::RecordRelations(AuditEntry whole, std::vector<AuditedRe
   const bool hides_all =
       !settings.log_catalog && !uses.empty() && std::ranges::all_of(uses, IsOfCatalog);
   std::vector<AuditEntry> entries;
-  if (!hides_all && (!settings.log_relation || uses.empty())) entries.push_back(std::move(whole));
+  if (!hides_all && (!settings.log_relation || uses.empty())) {
+    // A statement that writes and reads has both classes, and one entry.
+    const auto is_read = [&](const AuditedRelation& use) {
+      return (use.privileges & privilege::kSelect) != 0 &&
+             (settings.log_catalog || !IsOfCatalog(use));
+    };
+    if (!settings.Logs(whole.audit_class) && std::ranges::any_of(uses, is_read)) {
+      whole.audit_class = AuditClass::kRead;
+    }
+    entries.push_back(std::move(whole));
+  }
   for (size_t i = 0; i < uses.size(); ++i) {
     const Relation& relation = uses[i].relation;
     const bool by_class = settings.log_relation && (settings.log_catalog || !IsOfCatalog(uses[i]));
@@ -286,6 +299,9 @@ Task<SqlStatus> Auditor::RecordRelations(AuditEntry whole, std::vector<AuditedRe
     entry.object_type = absl::AsciiStrToUpper(std::string(KindOf(relation)));
     CO_ASSIGN_OR_RETURN(entry.object_name, co_await FullName(SchemaOf(relation), NameOf(relation)));
     if (by_role[i]) entries.emplace_back(entry).of_object = true;
+    if (!settings.Logs(entry.audit_class) && (uses[i].privileges & privilege::kSelect) != 0) {
+      entry.audit_class = AuditClass::kRead;
+    }
     if (by_class) entries.push_back(std::move(entry));
   }
   frames_.back().has_plan = true;
@@ -334,10 +350,13 @@ void Auditor::SetParameters(const std::vector<Type>& types, const std::vector<Da
   Frame& frame = frames_.back();
   if (!frame.settings.log_parameter) return;
   frame.statement.parameters.clear();
+  const SecretParameters secret = FindSecretParameters(frame.statement.text);
+  const bool hides_all = frame.has_secret || (secret.has_names && frames_.size() > 1);
   for (size_t i = 0; i < std::min(types.size(), values.size()); ++i) {
     std::optional<std::string>& text = frame.statement.parameters.emplace_back();
     if (values[i].is_null()) continue;
-    text = frame.has_secret ? kRedacted : TextForMessage(types[i], values[i]);
+    text = hides_all || secret.numbers.contains(i + 1) ? kRedacted
+                                                       : TextForMessage(types[i], values[i]);
   }
 }
 

@@ -50,7 +50,8 @@ class NewTablesTest(unittest.TestCase):
 
     def test_a_restored_function_keeps_its_set_clause(self) -> None:
         with contextlib.closing(psycopg2.connect(self.node.url, options="-c steno.run_as_owner=on")) as tool:
-            tool.cursor().execute("CREATE FUNCTION old() RETURNS int LANGUAGE sql SET lc_time = 'de_DE' RETURN 1")
+            tool.cursor().execute(
+                "CREATE FUNCTION old() RETURNS int LANGUAGE sql SET lc_time = 'de_DE' RETURN 1")
             tool.commit()
         self.assertEqual("1", self.node.sql("SELECT old()"))
 
@@ -74,10 +75,12 @@ class NewTablesTest(unittest.TestCase):
 
     def test_a_key_to_a_table_that_commits_empty_is_refused(self) -> None:
         cursor = self.connect()
-        cursor.execute("CREATE TEMP TABLE p (a int PRIMARY KEY) ON COMMIT DELETE ROWS; CREATE TEMP TABLE c (a int)")
+        cursor.execute("CREATE TEMP TABLE p (a int PRIMARY KEY) ON COMMIT DELETE ROWS;"
+                       "CREATE TEMP TABLE c (a int)")
         self.assert_fails(cursor, "0A000", "CREATE TEMP TABLE d (a int REFERENCES p)",
                           "ALTER TABLE c ADD FOREIGN KEY (a) REFERENCES p")
-        cursor.execute("INSERT INTO c VALUES (1); CREATE TEMP TABLE d (a int REFERENCES p) ON COMMIT DELETE ROWS")
+        cursor.execute("INSERT INTO c VALUES (1);"
+                       "CREATE TEMP TABLE d (a int REFERENCES p) ON COMMIT DELETE ROWS")
         parted = "CREATE TEMP TABLE q (a int PRIMARY KEY) PARTITION BY LIST (a);"
         leaf = "CREATE TEMP TABLE q1 PARTITION OF q DEFAULT ON COMMIT DELETE ROWS;"
         key = "CREATE TEMP TABLE e (a int REFERENCES q);"
@@ -91,6 +94,34 @@ class NewTablesTest(unittest.TestCase):
                               "CREATE SEQUENCE by_path", "CREATE VIEW by_path AS SELECT 1")
         cursor.execute("CREATE TEMP TABLE by_word (); CREATE TABLE public.by_name ()")
         cursor.execute("SET search_path = public, pg_temp; CREATE TABLE by_path ()")
+
+    def test_ddl_obeys_restrictions_that_are_newer_than_its_snapshot(self) -> None:
+        self.node.sql("CREATE TABLESPACE granted LOCATION ''")
+        self.node.sql("""CREATE ROLE alice; GRANT CREATE ON TABLESPACE granted TO alice;
+                         CREATE SCHEMA hers AUTHORIZATION alice; CREATE TABLE hers.t (a int);
+                         ALTER TABLE hers.t OWNER TO alice""")
+        self.addCleanup(self.node.sql, "DROP EVENT TRIGGER IF EXISTS forbids")
+        forbid = """CREATE FUNCTION forbid() RETURNS event_trigger LANGUAGE plpgsql
+                    AS 'BEGIN RAISE ''no''; END';
+                    CREATE EVENT TRIGGER forbids ON ddl_command_start WHEN TAG IN ('DROP TABLE')
+                        EXECUTE FUNCTION forbid()"""
+        cursor = self.connect()
+        cursor.execute("SET ROLE alice")
+        for change, statement, sqlstate in (
+                ("REVOKE CREATE ON TABLESPACE granted FROM alice",
+                 "CREATE TABLE hers.u () TABLESPACE granted", "42501"),
+                (forbid, "DROP TABLE hers.t", "40001"),
+                ("ALTER EVENT TRIGGER forbids DISABLE", "DROP TABLE hers.t; SELECT 1 / 0", "22012"),
+                ("ALTER EVENT TRIGGER forbids ENABLE", "DROP TABLE hers.t", "P0001")):
+            cursor.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE hers.t")
+            self.node.sql(change)
+            self.assert_fails(cursor, sqlstate, statement)
+            cursor.execute("ROLLBACK")
+        # Earlier DDL has read that there is no trigger, so the commit fails.
+        self.node.sql("DROP EVENT TRIGGER forbids; DROP FUNCTION forbid")
+        cursor.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE TABLE hers.first ()")
+        self.node.sql(forbid)
+        self.assert_fails(cursor, "40001", "DROP TABLE hers.t; COMMIT")
 
     def test_an_extension_needs_its_schema(self) -> None:
         self.assert_fails(self.connect(), "3F000", "CREATE EXTENSION hstore SCHEMA nosuch",

@@ -69,6 +69,8 @@ const EventTriggers& EventTriggersOf(const CatalogSnapshot& snapshot, Descriptor
 Task<SqlResult<EventTriggers>> ReadEventTriggers(kv::Txn* txn, DescriptorId database, bool lock) {
   kv::GetOptions options;
   if (lock) options.lock = kv::LockStrength::kExclusive;
+  // A trigger also applies to transactions whose snapshot is older.
+  options.newest = !lock;
   const auto got = co_await txn->Get(kv::keys::Access(kEventTriggersKind, database), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   if (!got->value.has_value()) co_return EventTriggers();

@@ -154,6 +154,8 @@ Task<SqlResult<Tablespaces>> ReadTablespaces(kv::Txn* txn) {
 Task<SqlResult<Tablespace>> ReadTablespace(kv::Txn* txn, kv::TablespaceId id, bool lock) {
   kv::GetOptions options;
   if (lock) options.lock = kv::LockStrength::kExclusive;
+  // A revocation also applies to transactions whose snapshot is older.
+  options.newest = !lock;
   const auto got = co_await txn->Get(TablespaceKey(id), options);
   if (!got.has_value()) co_return FromKvError(got.error());
   if (!got->value.has_value() && id == kv::kDefaultTablespace) co_return Tablespace();

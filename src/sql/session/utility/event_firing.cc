@@ -8,8 +8,22 @@
 #include "sql/catalog/sql_retries.h"
 #include "sql/routines/routine_runner.h"
 #include "sql/settings/tool_settings.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
+namespace {
+
+// Triggers are read at their newest version, but functions in the transaction's snapshot.
+Task<SqlStatus> CheckSeesFunction(const EventTrigger* trigger, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(const auto function,
+                      co_await Catalog::ReadDescriptor(txn, trigger->function, /*lock=*/false));
+  if (function.has_value()) co_return SqlStatus();
+  co_return errors::Make(
+      "40001", "could not serialize access due to concurrent creation of event trigger \"" +
+                   trigger->name + "\"");
+}
+
+}  // namespace
 
 bool EventFiring::IsEnabled() const {
   const Settings& settings = state_.settings();
@@ -37,6 +51,9 @@ Task<SqlStatus> EventFiring::Fire(const DdlEvent* event) {
   CO_ASSIGN_OR_RETURN(const EventTriggers triggers, co_await Load());
   for (const EventTrigger& trigger : triggers) {
     if (trigger.event != event->event) continue;
+    if (state_.txn().isolation() == kv::Isolation::kRepeatableRead) {
+      CO_RETURN_IF_ERROR(co_await CheckSeesFunction(&trigger, state_.txn().BeginKvIfNeeded()));
+    }
     parts_.catalog->Unload();
     CO_RETURN_IF_ERROR(co_await parts_.routines->FireEvent(&trigger, event));
   }

@@ -159,7 +159,9 @@ TEST_P(LostRegion, NothingIsLostAndLeasesReturnHome) {
   WarmUp(0, update);
   Must(1, update);
   for (int n = 1; n < cluster_.size(); n += 3) cluster_.Crash(n, CrashKind::kPowerCut);
-  EXPECT_LT(TripsOf(0, update, "UPDATE 1") * kTripNs, 3 * kNsPerSecond);
+  // Usually under two seconds. If only a quorum survives, two candidates split the vote, and each
+  // further election adds about one second.
+  EXPECT_LT(TripsOf(0, update, "UPDATE 1") * kTripNs, 5 * kNsPerSecond);
   EXPECT_EQ(Sql(2, "SELECT sum(n) FROM t"), "5");
   EXPECT_THAT(WaitForGoals(0), testing::Contains(testing::HasSubstr("outside r2")));
 

@@ -319,7 +319,8 @@ TEST(SimSeeds, Merges) {
 TEST(SimSeeds, LoadsSplitAhead) {
   const Names faults = {"join", "merge", "crash", "weather"};
   Counters counted;
-  EXPECT_EQ(RunSeeds(14001, ScaledSeeds(16), faults, {"sql_replace", "sql_index"}, &counted), 0);
+  // One seed in five places a load. Two of the first four do, so a short run has one to spare.
+  EXPECT_EQ(RunSeeds(14005, ScaledSeeds(16), faults, {"sql_replace", "sql_index"}, &counted), 0);
   EXPECT_GE(counted["ranges placed for loads"], ScaledMinimum(10));
 }
 

@@ -34,6 +34,10 @@ class Repository:
     def has(self, revision: str) -> bool:
         return self._run("cat-file", "-e", f"{revision}^{{commit}}").returncode == 0
 
+    def precedes(self, ancestor: str, revision: str) -> bool:
+        """Also true if both are the same commit."""
+        return self._run("merge-base", "--is-ancestor", ancestor, revision).returncode == 0
+
     def untracked(self) -> list[str]:
         return self.git("ls-files", "--others", "--exclude-standard", "--", *_SOURCES)
 
@@ -94,11 +98,13 @@ class Base:
 
 
 def find_base(repository: Repository, oldest: str) -> Base:
-    """The merge base on a branch. On main, the start of the recent commits, but not before `oldest`."""
+    """The merge base on a branch, or on main the start of the recent commits, but not before `oldest`."""
     (head,) = repository.git("rev-parse", "HEAD")
     for branch in filter(repository.has, ("origin/main", "main")):
         (base,) = repository.git("merge-base", "HEAD", branch)
         if base != head:
+            if repository.precedes(base, oldest) and repository.precedes(oldest, head):
+                return Base(oldest, "the last commit that was checked")
             return Base(base, f"what {branch} does not have")
     (head_time,) = repository.git("log", "-1", "--format=%ct")
     base = head

@@ -139,6 +139,13 @@ class TidyTest(RepositoryTest):
         self.commit({"src/d.cc": "int d;\n"}, hour=100)
         self.expect(0, "2 units: src/d.cc src/c.cc")
 
+    def test_a_branch_does_not_repeat_the_commits_that_were_checked(self):
+        self.git("checkout", "-q", "-b", "topic")
+        checked = self.commit({"src/b.cc": "BAD b\n"})
+        self.commit({"src/c.cc": "int c;\n"})
+        self.expect(1, "b.cc:1:1")
+        self.expect(0, "1 units: src/c.cc", arguments=[f"--oldest={checked}"])
+
     def test_a_unit_is_checked_once_and_all_findings_are_reported(self):
         self.unity = [["src/a.cc", "src/b.cc", "src/c.cc"], ["src/d.cc"], ["src/old.cc"]]
         self.commit({"src/b.cc": "BAD b\n", "src/c.cc": "int c;\nBAD c\n", "src/d.cc": "BAD d\n"})

@@ -7,7 +7,6 @@
 
 #include "absl/strings/ascii.h"
 #include "base/logging/entry.h"
-#include "sql/audit/secrets.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
@@ -164,20 +163,17 @@ Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) 
   Frame& frame = frames_.emplace_back();
   if (awaits_settings() && frames_.size() == 1) co_await TryApplySettings();
   frame.settings = state_.settings().audit();
+  frame.has_secret = inherits_secret;
   const ast::Statement* const tree = call->tree();
   if (tree == nullptr) co_return SqlStatus();  // a cursor, which its DECLARE has recorded
   const std::string text = OwnTextOf(*call->statement);
-  // The expressions of code that handles a secret may compute it. A statement that uses a table
-  // loses only its own secrets, whatever code it is in.
-  frame.has_secret = frames_.size() > 1 && (inherits_secret || HandlesSecrets(text)) &&
-                     OnlyPassesValues(text, tree->kind);
+  frame.has_secret |= MayHoldSecret(text);
   const ast::ExecuteStatement* const execute = ExecuteWithin(*tree);
   if (execute != nullptr) frame.executed = statements_.Find(execute->name);
-  const bool passes_keys = frame.executed != nullptr && frame.executed->statement() != nullptr &&
-                           !FindSecretParameters(OwnTextOf(*frame.executed)).numbers.empty();
-  frame.statement.text =
-      frame.has_secret || passes_keys ? WithoutStrings(text) : WithoutSecrets(text, tree->kind);
-  if (tree->kind == ast::StatementKind::kDo) frame.has_secret = frame.statement.text != text;
+  if (frame.executed != nullptr && frame.executed->source != nullptr) {
+    frame.has_secret |= MayHoldSecret(*frame.executed->source);
+  }
+  frame.statement.text = frame.has_secret ? WithoutStrings(text) : text;
   const Portal* const portal = call->portal;
   if (portal != nullptr && (portal->ended || portal->execution != nullptr)) co_return SqlStatus();
   frame.has_literals = call->statement->shared != nullptr;
@@ -242,7 +238,8 @@ Task<SqlStatus> Auditor::RecordPlan(const PlannedStatement* plan,
   if (frames_.empty()) co_return SqlStatus();
   Frame& frame = frames_.back();
   if (const PreparedPtr executed = std::exchange(frame.executed, nullptr)) {
-    frame.statement.text = WithoutSecrets(OwnTextOf(*executed), executed->statement()->kind);
+    const std::string text = OwnTextOf(*executed);
+    frame.statement.text = frame.has_secret ? WithoutStrings(text) : text;
     frame.has_written = false;
   }
   if (!frame.has_literals) SetParameters(plan->parameters, *parameters);
@@ -350,13 +347,10 @@ void Auditor::SetParameters(const std::vector<Type>& types, const std::vector<Da
   Frame& frame = frames_.back();
   if (!frame.settings.log_parameter) return;
   frame.statement.parameters.clear();
-  const SecretParameters secret = FindSecretParameters(frame.statement.text);
-  const bool hides_all = frame.has_secret || (secret.has_names && frames_.size() > 1);
   for (size_t i = 0; i < std::min(types.size(), values.size()); ++i) {
     std::optional<std::string>& text = frame.statement.parameters.emplace_back();
     if (values[i].is_null()) continue;
-    text = hides_all || secret.numbers.contains(i + 1) ? kRedacted
-                                                       : TextForMessage(types[i], values[i]);
+    text = frame.has_secret ? kRedacted : TextForMessage(types[i], values[i]);
   }
 }
 

@@ -206,6 +206,12 @@ class ShellTest(unittest.TestCase):
             self.assertEqual(3, ran.returncode)
             self.assertNotIn("ran", ran.stderr)
 
+    def test_backquotes_run_only_in_the_arguments_that_a_command_takes(self):
+        for line in (r"\timing off -- {}", r"SELECT 1 AS x \gset -- {}", r"\if false \echo {} \endif",
+                     r"\echo a\echo {}", r"\help {}", r"\conninfo {}", r"SELECT 1 \g /dev/null {}"):
+            with self.subTest(line):
+                self.assertNotIn("4242", self.shell(stdin=line.format("`expr 4241 + 1 >&2`")).stderr)
+
     def test_a_failed_connect_ends_a_script(self):
         path = self.file(b"\\c no_such_database\nSELECT 1;\n")
         ran = self.shell("-v", "ON_ERROR_STOP=off", stdin=f"\\i {path}\nSELECT 2;\n")

@@ -54,8 +54,9 @@ std::string TakeQuoted(std::string_view* in, bool escapes) {
   return out;
 }
 
+// Clears *runs_backquotes at an unquoted backslash, where psql would begin another command.
 std::string TakeArgument(std::string_view* in, const VariableLookup& variables,
-                         bool runs_backquotes, std::string* error) {
+                         bool* runs_backquotes, std::string* error) {
   std::string out;
   bool in_identifier = false;
   while (!in->empty() && (in_identifier || !absl::ascii_isspace(in->front()))) {
@@ -63,7 +64,8 @@ std::string TakeArgument(std::string_view* in, const VariableLookup& variables,
       out += TakeQuoted(in, /*escapes=*/true);
       continue;
     }
-    if (in->front() == '`' && !in_identifier && runs_backquotes) {
+    if (in->front() == '\\' && !in_identifier) *runs_backquotes = false;
+    if (in->front() == '`' && !in_identifier && *runs_backquotes) {
       *error = TakeBackquoted(in, variables, &out);
       if (!error->empty()) break;
       continue;
@@ -128,7 +130,7 @@ std::string TakeWord(std::string_view* in) {
 }  // namespace
 
 BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables,
-                                bool runs_backquotes) {
+                                size_t evaluated) {
   BackslashCommand command;
   size_t end = 0;
   while (end < text.size() && !absl::ascii_isspace(text[end])) {
@@ -140,7 +142,9 @@ BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& var
   std::string_view rest = Trim(text.substr(end));
   command.rest = rest;
   while (!rest.empty() && command.error.empty()) {
-    command.arguments.push_back(TakeArgument(&rest, variables, runs_backquotes, &command.error));
+    bool runs_backquotes = command.arguments.size() < evaluated;
+    command.arguments.push_back(TakeArgument(&rest, variables, &runs_backquotes, &command.error));
+    if (!runs_backquotes) evaluated = 0;
     while (!rest.empty() && absl::ascii_isspace(rest.front())) rest.remove_prefix(1);
   }
   return command;

@@ -23,9 +23,10 @@ struct BackslashCommand {
   std::string Argument(size_t i) const { return i < arguments.size() ? arguments[i] : ""; }
 };
 
-// `text` is without its backslash. Backquotes are ordinary characters unless `runs_backquotes`.
+// `text` is without its backslash. Backquotes run in the first `evaluated` arguments, up to a
+// further command on the line. Elsewhere they are ordinary characters.
 BackslashCommand ParseBackslash(std::string_view text, const VariableLookup& variables = {},
-                                bool runs_backquotes = false);
+                                size_t evaluated = 0);
 
 // What \copy asks for.
 struct CopyCommand {

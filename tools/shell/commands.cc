@@ -76,18 +76,22 @@ void WarnOfCommandInArguments(const BackslashCommand& command, ShellSession* ses
   }
 }
 
-// A skipped branch runs no program. \g parses its own arguments, and the others take a whole line.
-bool RunsBackquotes(const BackslashCommand& command, const Conditionals& conditionals) {
+// Returns in how many arguments backquotes run. psql evaluates only those that the command takes,
+// so the rest of the line can be a comment. \g parses its own.
+size_t CountEvaluatedArguments(const BackslashCommand& command, const Conditionals& conditionals) {
   const std::string& name = command.name;
-  if (command.rest.find('`') == std::string::npos) return false;
-  if (name == "elif") return conditionals.searching();
-  if (!conditionals.active() || ((name == "o" || name == "out") && command.rest.starts_with('|'))) {
-    return false;
+  const bool is_active = name == "elif" ? conditionals.searching() : conditionals.active();
+  const bool is_pipe = (name == "o" || name == "out") && command.rest.starts_with('|');
+  if (command.rest.find('`') == std::string::npos || !is_active || is_pipe) return 0;
+  constexpr std::pair<size_t, std::string_view> kTakenArguments[] = {
+      {SIZE_MAX, " echo elif if qecho set warn "},
+      {4, " c connect "},
+      {2, " prompt pset setenv "},
+      {1, " cd encoding f gset i include include_relative ir o out t timing unset x "}};
+  for (const auto& [count, names] : kTakenArguments) {
+    if (names.find(" " + name + " ") != std::string_view::npos) return count;
   }
-  constexpr std::string_view kOthers[] = {"!",        "copy", "ddl", "ef",        "else",
-                                          "endif",    "ev",   "g",   "gx",        "h",
-                                          "restrict", "sf",   "sv",  "unrestrict"};
-  return std::ranges::count(kOthers, name.substr(0, name.find('+'))) == 0;
+  return 0;
 }
 
 }  // namespace
@@ -117,12 +121,13 @@ bool RunBackslash(const BackslashCommand& command, ShellSession* session,
   if (entry == nullptr) {
     return session->Fail(fmt::format("invalid command \\{}\nTry \\? for help.", command.name));
   }
-  if (!RunsBackquotes(command, session->conditionals())) {
+  const size_t evaluated = CountEvaluatedArguments(command, session->conditionals());
+  if (evaluated == 0) {
     return entry->run({.command = command, .session = session, .splitter = splitter});
   }
   const auto lookup = [session](std::string_view name) { return session->variables().Find(name); };
   const BackslashCommand expanded =
-      ParseBackslash(command.name + " " + command.rest, lookup, /*runs_backquotes=*/true);
+      ParseBackslash(command.name + " " + command.rest, lookup, evaluated);
   if (!expanded.error.empty()) return session->Fail(expanded.error);
   return entry->run({.command = expanded, .session = session, .splitter = splitter});
 }

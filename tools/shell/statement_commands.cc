@@ -50,7 +50,7 @@ bool Go(const CommandCall& call) {
   }
   const auto lookup = [session](std::string_view name) { return session->variables().Find(name); };
   if (!target.starts_with('|')) {
-    const BackslashCommand file = ParseBackslash("g " + target, lookup, /*runs_backquotes=*/true);
+    const BackslashCommand file = ParseBackslash("g " + target, lookup, /*evaluated=*/1);
     if (!file.error.empty()) ok = session->Fail(file.error);
     target = file.Argument(0);
   }

@@ -76,19 +76,24 @@ class ImportTest(unittest.TestCase):
         self.check_rows("amount\n1,5\n2,25\n", "1.5 2.25")
         self.check_rows("amount\n1,250.50\n2,000.00\n", "1250.50 2000.00")
         self.check_rows("1,5\n2,25\n", "1.5 2.25", "--decimal=comma")
-        for above in ("", "a,b\n", "Title\n\n", "Title\na,b\n", "# note\n"):
+        for above in ("a,b\n", "Title\na,b\n"):
             self.check_rows(above + "1,5\n2,25\n", "1|5 2|25")
         self.check_rows("Title\n1,5\n2,25\n", "1|5 2|25", "--separator=,")
         self.check_rows("Title\n1,kg\n2,kg\n", "1|kg 2|kg")
 
-    def test_a_doubtful_comma_is_reported(self) -> None:
-        for text, flag in (("1,5\n2,25\n", "--separator=';'"),
-                           ("amount\nunpaid\n1,5\n2,25\n3,5\n", "--separator=';'"),
-                           ('{"a": 1, "b": "1,250"}', "--decimal=comma"),
-                           ('{"a": 1}\n' * 2000 + '{"a": "1,250"}', "--decimal=comma")):
-            with self.subTest(text[-30:]):
-                said = self.run_import("-", "--table=t", "--dry-run", stdin=text.encode())
-                self.assertIn(flag, "".join(said))
+    def test_an_ambiguous_file_loads_nothing_and_names_the_flag(self) -> None:
+        for content, flag in ((b"1,5\n2,25\n3,75\n", "--separator=semicolon"),
+                              (b"Title\n\n1,5\n2,25\n", "--separator=semicolon"),
+                              (b"amount\nunpaid\n1,5\n2,25\n3,5\n", "--separator=semicolon"),
+                              (b"Ann,02134\nBob,10001\nCy,94105\n", "--header=off"),
+                              (b"Name,,,City,\nAnn,a,b,Ulm,x\nBob,c,d,Bonn,y\n", "--header-line=1"),
+                              (b'[{"kg": "1,250"}, {"kg": 3}]', "--decimal=comma"),
+                              (b'{"a": 1}\n' * 2000 + b'{"a": "1,250"}', "--decimal=comma"),
+                              ("id,city\n1,Plzeň\n".encode("cp1250"), "--encoding"),
+                              ("id,city\n1,Ulm\n".encode("utf-16-le"), "--encoding")):
+            with self.subTest(content[-30:]):
+                self.assertIn(flag, self.run_import("-", "--table=t", stdin=content, exit_code=2)[1])
+        self.assertEqual(self.sql("SELECT to_regclass('t') IS NULL"), "t\n")
 
     def test_json_numbers_keep_their_decimal_point(self) -> None:
         self.check_rows('{"a": 1.5, "b": "1,250"}', "1.5|1.250", "--decimal=comma")
@@ -111,7 +116,7 @@ class ImportTest(unittest.TestCase):
     def test_a_header_of_numbers_names_existing_columns(self) -> None:
         self.sql('CREATE TABLE t ("20" int, _10 int)')
         self.run_import("-", "--table=t", "--append", stdin=b"10,20\n1,2\n")
-        self.run_import("-", "--table=t", "--append", "--header=off", stdin=b"10,20\n")
+        self.run_import("-", "--table=t", "--append", "--header=off", "--separator=,", stdin=b"10,20\n")
         self.assertEqual(self.sql("TABLE t ORDER BY 1"), "2|1\n10|20\n")
 
     def test_shift_jis_keeps_ascii(self) -> None:
@@ -121,12 +126,12 @@ class ImportTest(unittest.TestCase):
 
     def test_a_spreadsheet_from_germany(self) -> None:
         self.write("orders.csv", ORDERS.replace("\n", "\r\n"), "cp1252")
-        out, err = self.run_import("orders.csv")
+        out, err = self.run_import("orders.csv", "--encoding=windows-1252")
         self.assertIn("windows-1252, separated by ';', names in line 3", err)
         self.assertIn("orders: 2 rows loaded", out)
         self.assertEqual(self.sql("TABLE orders"),
                          "1|Jürgen|1234.50|2024-01-31\n2|Zoë|7.00|2024-02-01\n")
-        _, err = self.run_import("orders.csv", exit_code=1)
+        _, err = self.run_import("orders.csv", "--encoding=windows-1252", exit_code=1)
         self.assertIn('relation "orders" already exists', err)
         self.assertIn("--append", err)
 
@@ -178,7 +183,7 @@ class ImportTest(unittest.TestCase):
         self.assertEqual("(1,2,3)\n", self.append("id int, n int, n_2 int", "Id,N,N\n1,2,3\n", "--header=on"))
 
     def test_thousands_are_a_unit(self) -> None:
-        self.assertEqual("(x,1)\n(y,5)\n", self.append("a text, n int", "a,n\n,$000\nx,1\ny,5\n"))
+        self.assertEqual("(x,1)\n(y,5)\n", self.append("a text, n int", "a,n\n,$000\nx,1\ny,5\n", "--units"))
 
     def test_totals_above_a_footnote(self) -> None:
         self.assertEqual("(x,1)\n(y,5)\n", self.append(
@@ -186,7 +191,9 @@ class ImportTest(unittest.TestCase):
 
     def test_quotes_beside_escapes_are_reported(self) -> None:
         self.write("t.tsv", 'id\ttitle\n1\t\\N\n2\t"Heroes"\n')
-        self.assertIn("quotes around a field are removed", self.run_import("t.tsv")[1])
+        self.assertIn("--quotes=off", self.run_import("t.tsv", exit_code=2)[1])
+        self.run_import("t.tsv", "--quotes=off")
+        self.assertEqual('1|\n2|"Heroes"\n', self.sql("TABLE t"))
 
     def test_a_value_may_look_like_a_fence(self) -> None:
         self.assertEqual("(```sh)\n(x)\n", self.append("a text", "```csv\na\n```sh\nx\n```\n"))
@@ -204,7 +211,7 @@ class ImportTest(unittest.TestCase):
 
     def test_a_word_above_numbers_may_be_data(self) -> None:
         self.write("t.csv", "a\nXL\n38\n40\n")
-        self.assertIn('"XL" is not loaded; --no-units', self.run_import("t.csv")[1])
+        self.assertIn("--units=off", self.run_import("t.csv", exit_code=2)[1])
         for header, flag in (("a\n", "--no-units"), ("", "--header=off")):
             self.assertEqual("(38)\n(40)\n(XL)\n", self.append("a text", header + "XL\n38\n40\n", flag))
 
@@ -294,10 +301,11 @@ class ImportTest(unittest.TestCase):
         self.run_import("--dates=day-first", "t.csv")
         self.assertEqual(self.sql("SELECT due FROM t"), "2024-04-03\n")
 
-    def test_a_word_in_the_first_row_of_a_text_column_is_no_question(self) -> None:
+    def test_a_word_in_the_first_row_is_a_question_also_for_an_existing_table(self) -> None:
         self.write("t.csv", "teen,50\n31,70\n45,82\n52,64\n60,91\n")
-        self.run_import("--text=column_1", "t.csv")
-        self.run_import("--append", "t.csv")
+        self.run_import("--header=off", "t.csv")
+        self.run_import("--append", "t.csv", exit_code=2)
+        self.run_import("--append", "--header=off", "t.csv")
         self.assertEqual(self.sql("SELECT count(*) FROM t"), "10\n")
 
     def test_lines_of_json_from_standard_input(self) -> None:

@@ -13,13 +13,12 @@ bool IsWatched() {
   return isatty(STDIN_FILENO) != 0 && isatty(STDERR_FILENO) != 0;
 }
 
-std::optional<std::string> Ask(const tabular::Question& question) {
+std::optional<tabular::Question::Answer> Ask(const tabular::Question& question) {
   std::string text = fmt::format("{}: {} can be read in {} ways:\n", question.place,
                                  question.example, question.answers.size());
   for (size_t i = 0; i < question.answers.size(); ++i) {
     const tabular::Question::Answer& answer = question.answers[i];
-    text +=
-        fmt::format("  {}  {}  (--{}={})\n", i + 1, answer.meaning, question.flag, answer.value);
+    text += fmt::format("  {}  {}  (--{}={})\n", i + 1, answer.meaning, answer.flag, answer.value);
   }
   std::fputs(text.c_str(), stderr);
   for (;;) {
@@ -30,7 +29,7 @@ std::optional<std::string> Ask(const tabular::Question& question) {
     const auto [end, error] = std::from_chars(line.data(), line.data() + line.size(), chosen);
     const bool is_one = error == std::errc() && end == line.data() + line.size() && chosen > 0 &&
                         chosen <= question.answers.size();
-    if (is_one) return question.answers[chosen - 1].value;
+    if (is_one) return question.answers[chosen - 1];
   }
 }
 

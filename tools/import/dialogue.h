@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
 
 #include "tabular/question.h"
 
@@ -11,7 +10,7 @@ namespace steno::import {
 // Whether somebody can answer.
 bool IsWatched();
 
-// The value for the question's flag; null where the terminal was closed.
-std::optional<std::string> Ask(const tabular::Question& question);
+// Returns nullopt if the terminal was closed.
+std::optional<tabular::Question::Answer> Ask(const tabular::Question& question);
 
 }  // namespace steno::import

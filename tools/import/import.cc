@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/numbers.h"
 #include "import/dialogue.h"
 #include "import/input.h"
 #include "import/refused_rows.h"
@@ -86,7 +87,7 @@ class Importer {
   int OpenSource();
   int LookAtSource();
   int Connect();
-  int FindHeaderByColumns();
+  bool TakeHeaderByColumns();
   int Propose();
   int TryRows();
   int Load();
@@ -127,9 +128,9 @@ int Importer::Decide(const std::vector<tabular::Question>& questions) {
       Fail(DescribeQuestion(question));
       continue;
     }
-    const std::optional<std::string> answer = Ask(question);
+    const std::optional<tabular::Question::Answer> answer = Ask(question);
     if (!answer.has_value()) return kUndecided;
-    SetAnswer(question.flag, *answer, &options_);
+    SetAnswer(answer->flag, answer->value, &options_);
   }
   return can_ask ? 0 : kUndecided;
 }
@@ -137,7 +138,11 @@ int Importer::Decide(const std::vector<tabular::Question>& questions) {
 int Importer::OpenSource() {
   for (;;) {
     const std::string error = source_.Open(input_.bytes(), options_.source);
-    if (!error.empty()) return Fail(error);
+    if (!error.empty()) {
+      Fail(error);
+      return source_.needs_flag() ? kUndecided : kFailed;
+    }
+    if (TakeHeaderByColumns()) continue;
     if (!source_.question().has_value()) break;
     if (const int code = Decide({*source_.question()}); code != 0) return code;
   }
@@ -147,7 +152,6 @@ int Importer::OpenSource() {
     return Fail("it does not begin with objects in JSON; --separator=, reads it as other text");
   }
   Remark(Describe(source_));
-  if (!source_.doubt().empty()) Remark(source_.doubt());
   for (const std::string& remark : source_.Remarks()) Remark(remark);
   return 0;
 }
@@ -155,8 +159,8 @@ int Importer::OpenSource() {
 int Importer::LookAtSource() {
   for (;;) {
     Progress progress(source_.bytes());
-    survey_ = LookAtRows(&source_, options_.has_total,
-                         [&](size_t position) { progress.MoveTo(position); });
+    survey_ =
+        LookAtRows(&source_, options_.margins, [&](size_t position) { progress.MoveTo(position); });
     if (!survey_.error.empty()) return Fail(survey_.error);
     if (!survey_.question.has_value()) break;
     if (const int code = Decide({*survey_.question}); code != 0) return code;
@@ -221,23 +225,26 @@ std::string Importer::ResolveType(tabular::ExistingColumn* column) {
 }
 
 // A header such as 2023,2024 looks like data until it is compared with the table.
-int Importer::FindHeaderByColumns() {
+bool Importer::TakeHeaderByColumns() {
   if (!options_.append || source_.is_json() || source_.layout().has_names ||
       options_.source.has_names.has_value()) {
-    return 0;
+    return false;
   }
   tabular::Row first;
-  if (!source_.NewReader()->Next(&first)) return 0;
+  if (!source_.NewReader()->Next(&first)) return false;
   std::set<std::string> names;
   for (const tabular::ExistingColumn& column : existing_) names.insert(column.name);
   for (const tabular::Field& field : first.fields) {
-    if (names.erase(field.text) == 0 && names.erase(tabular::MakeName(field.text)) == 0) return 0;
+    if (names.erase(field.text) == 0 && names.erase(tabular::MakeName(field.text)) == 0) {
+      return false;
+    }
   }
   Remark(
       fmt::format("line {} names the table's columns; --header=off reads it as data", first.line));
   options_.source.header_line = first.line;
-  const int code = OpenSource();
-  return code != 0 ? code : LookAtSource();
+  // Several matching names also confirm the separator.
+  if (first.fields.size() > 1) options_.source.separator = source_.layout().dialect.separator;
+  return true;
 }
 
 int Importer::Propose() {
@@ -357,17 +364,18 @@ int Importer::Load() {
 
 int Importer::Run() {
   if (const std::string error = input_.Open(options_.file); !error.empty()) return Fail(error);
-  if (const int code = OpenSource(); code != 0) return code;
-  if (const int code = LookAtSource(); code != 0) return code;
   proposal_.table = options_.table;
   if (proposal_.table.empty()) {
     proposal_.table = tabular::MakeName(UncompressedName(options_.file).stem().string());
   }
   if (proposal_.table.empty()) return Fail("--table=NAME has to name the table");
-  if (!options_.dry_run || options_.append) {
+  // The columns of an existing table help to find the header.
+  if (const int code = options_.append ? Connect() : 0; code != 0) return code;
+  if (const int code = OpenSource(); code != 0) return code;
+  if (const int code = LookAtSource(); code != 0) return code;
+  if (!options_.dry_run && !options_.append) {
     if (const int code = Connect(); code != 0) return code;
   }
-  if (const int code = FindHeaderByColumns(); code != 0) return code;
   if (const int code = Propose(); code != 0) return code;
   return options_.dry_run ? TryRows() : Load();
 }
@@ -376,8 +384,15 @@ int Importer::Run() {
 
 bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions* options) {
   tabular::ProposalOptions& proposal = options->proposal;
-  if (flag == "encoding") {
-    options->source.encoding = value;
+  if (flag == "separator") {
+    options->source.separator = tabular::ParseSeparator(value);
+    return options->source.separator.has_value();
+  }
+  if (flag == "header-line") return absl::SimpleAtoi(value, &options->source.header_line);
+  if (flag == "quotes" && (value == "on" || value == "off")) {
+    options->source.quotes = value == "on";
+  } else if (flag == "units" && (value == "on" || value == "off")) {
+    options->margins.has_units = value == "on";
   } else if (flag == "decimal" && (value == "point" || value == "comma")) {
     proposal.decimal = value == "point" ? '.' : ',';
   } else if (flag == "dates" && (value == "day-first" || value == "month-first")) {
@@ -386,7 +401,7 @@ bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions*
   } else if (flag == "header" && (value == "on" || value == "off")) {
     options->source.has_names = value == "on";
   } else if (flag == "total" && (value == "on" || value == "off")) {
-    options->has_total = value == "on";
+    options->margins.has_total = value == "on";
   } else {
     return false;
   }
@@ -396,9 +411,6 @@ bool SetAnswer(const std::string& flag, const std::string& value, ImportOptions*
 int RunImport(ImportOptions options) {
   options.proposal.skips_errors = !options.skip_errors.empty();
   options.source.decimal_comma = options.proposal.decimal == ',';
-  // With these flags, a word above numbers in the first row is no reason to stop.
-  options.source.may_ask =
-      !options.proposal.skips_errors && !options.append && options.proposal.text.empty();
   return Importer(std::move(options)).Run();
 }
 

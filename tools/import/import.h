@@ -18,12 +18,12 @@ namespace steno::import {
 
 struct ImportOptions {
   shell::ConnectionOptions connection;
-  std::string file;               // "-": standard input
-  std::string table;              // empty: as the file
-  bool append = false;            // to a table that is there
-  bool dry_run = false;           // prints what would be done
-  std::string skip_errors;        // the file for refused rows
-  std::optional<bool> has_total;  // whether the last row is a sum; nothing: found out
+  std::string file;         // "-": standard input
+  std::string table;        // empty: as the file
+  bool append = false;      // to a table that is there
+  bool dry_run = false;     // prints what would be done
+  std::string skip_errors;  // the file for refused rows
+  tabular::Margins margins;
   tabular::SourceOptions source;
   tabular::ProposalOptions proposal;
 };

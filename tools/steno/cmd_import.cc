@@ -10,9 +10,6 @@
 namespace steno::tool {
 namespace {
 
-constexpr std::string_view kNamedSeparators[] = {"tab", "comma", "semicolon"};
-constexpr std::string_view kSeparators = "\t,;";
-
 struct ImportFlags {
   import::ImportOptions options;
   std::string separator;
@@ -24,17 +21,9 @@ struct ImportFlags {
   bool no_key = false;
 };
 
-std::optional<char> SeparatorOf(const std::string& text) {
-  for (size_t i = 0; i < std::size(kNamedSeparators); ++i) {
-    if (text == kNamedSeparators[i]) return kSeparators[i];
-  }
-  return text.size() == 1 ? std::optional(text[0]) : std::nullopt;
-}
-
 std::string CheckSeparator(const std::string& text) {
-  const std::optional<char> separator = SeparatorOf(text);
-  const bool possible = separator.has_value() && *separator != '"' && *separator != '\n';
-  return possible ? "" : "it is neither one character nor tab, comma or semicolon";
+  if (tabular::ParseSeparator(text).has_value()) return "";
+  return "it is neither one character nor tab, comma, semicolon or space";
 }
 
 void AddFileFlags(CLI::App* command, ImportFlags* flags) {
@@ -42,16 +31,17 @@ void AddFileFlags(CLI::App* command, ImportFlags* flags) {
       ->add_option("file", flags->options.file,
                    "CSV, TSV, JSON or JSON lines file, optionally gzipped; - reads standard input")
       ->required();
-  command->add_option("--encoding", flags->options.source.encoding,
-                      "Character encoding of a non-Unicode file, such as windows-1252");
+  command->add_option(
+      "--encoding", flags->options.source.encoding,
+      "Encoding of a file that is not UTF-8 and has no byte order mark, such as windows-1252");
   command
       ->add_option("--separator", flags->separator,
-                   "Field delimiter: one character, or tab, comma or semicolon")
+                   "Field delimiter: one character, or tab, comma, semicolon or space")
       ->check(CheckSeparator, "");
   command->add_flag("--verbatim", flags->options.source.verbatim,
                     "Keep blanks and backslashes in unquoted text, and read \\N as text");
   command->add_option("--member", flags->options.source.member,
-                      "The array to load, if the file is a JSON object with several");
+                      "The array to load, if the file is a JSON object with other members");
   command->add_option("--header", flags->header, "Whether the file has a header row")
       ->check(CLI::IsMember({"on", "off"}));
   command
@@ -69,9 +59,13 @@ void AddFileFlags(CLI::App* command, ImportFlags* flags) {
       ->add_option("--total", flags->total,
                    "Whether the last row is a totals row, which is skipped")
       ->check(CLI::IsMember({"on", "off"}));
-  command->add_flag_callback(
-      "--no-units", [flags] { flags->options.source.finds_units = false; },
-      "Load the row below the header even if it looks like units");
+  command->add_flag_function(
+      "--units,!--no-units",
+      [flags](int64_t count) { flags->options.margins.has_units = count > 0; },
+      "Whether the row below the header has units, and is skipped");
+  command->add_flag_function(
+      "--quotes,!--no-quotes", [flags](int64_t count) { flags->options.source.quotes = count > 0; },
+      "Whether double quotes enclose a field, or are part of its value");
 }
 
 void AddTableFlags(CLI::App* command, ImportFlags* flags) {
@@ -93,7 +87,7 @@ void AddTableFlags(CLI::App* command, ImportFlags* flags) {
 import::ImportOptions OptionsOf(const ImportFlags& flags) {
   import::ImportOptions options = flags.options;
   options.connection.url = shell::UrlOrDefault(options.connection.url);
-  if (!flags.separator.empty()) options.source.separator = SeparatorOf(flags.separator);
+  if (!flags.separator.empty()) options.source.separator = tabular::ParseSeparator(flags.separator);
   if (!flags.header.empty()) SetAnswer("header", flags.header, &options);
   if (!flags.decimal.empty()) SetAnswer("decimal", flags.decimal, &options);
   if (!flags.dates.empty()) SetAnswer("dates", flags.dates, &options);

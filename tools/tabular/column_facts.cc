@@ -104,6 +104,24 @@ bool ColumnFacts::has_versions() const {
   return shaped(CodeShape::kVersion) > 0 && !has_long_values_;
 }
 
+bool ColumnFacts::MayHoldLists(char separator) const {
+  // Spreadsheets write semicolons where the comma is the decimal sign.
+  if (separator == ';' || lists_ == 0 || integers_ == 0 || lists_ + integers_ < values_) {
+    return false;
+  }
+  const bool commas_group_digits = All(Way::kPointNumber) && !has_ungrouped_thousands_;
+  const bool comma_is_punctuation = separator == ',' || separator == 0;
+  return !commas_group_digits && (comma_is_punctuation || lists_ < integers_);
+}
+
+void ColumnFacts::CountDigits(std::string_view text) {
+  constexpr size_t kGroupDigits = 3;
+  if (text.find_first_not_of("0123456789,") != std::string_view::npos) return;
+  const bool is_integer = text.find(',') == std::string_view::npos;
+  ++(is_integer ? integers_ : lists_);
+  if (is_integer && text.size() > kGroupDigits) has_ungrouped_thousands_ = true;
+}
+
 void ColumnFacts::Add(const Field& field, int64_t line) {
   const std::string_view text = TrimValue(field.text);
   if (text.empty()) {
@@ -120,6 +138,7 @@ void ColumnFacts::Add(const Field& field, int64_t line) {
   if (field.kind != Field::Kind::kNumber) ++shapes_[static_cast<size_t>(ShapeOf(text))];
   has_points_ = has_points_ || text.find_first_of(".,") != std::string_view::npos;
   has_long_values_ = has_long_values_ || text.size() > std::string_view("31.12.45").size();
+  CountDigits(text);
   CountUnit(text, line);
   AddNumber(field, TakeUnit(text), line);
   AddMoment(text, line);
@@ -145,8 +164,9 @@ void ColumnFacts::AddNumber(const Field& field, std::string_view text, int64_t l
   std::optional<Number> numbers[2];
   constexpr Way kSigns[] = {Way::kPointNumber, Way::kCommaNumber};
   for (const size_t i : {0, 1}) {
-    const bool possible = i == 0 || field.kind != Field::Kind::kNumber;
-    if (possible && !IsHopeless(kSigns[i])) numbers[i] = ReadNumber(text, i == 0 ? '.' : ',');
+    // A JSON number keeps its decimal point, and says nothing about the strings beside it.
+    const char decimal = i == 0 || field.kind == Field::Kind::kNumber ? '.' : ',';
+    if (!IsHopeless(kSigns[i])) numbers[i] = ReadNumber(text, decimal);
     Count(kSigns[i], numbers[i].has_value(), text, line);
     if (!numbers[i].has_value()) continue;
     int64_t whole = 0;
@@ -159,17 +179,10 @@ void ColumnFacts::AddNumber(const Field& field, std::string_view text, int64_t l
     last_numbers_[i] = value;
     last_line_ = line;
     if (!fits) has_fraction_[Index(kSigns[i])] = true;
-    // A JSON number keeps its decimal point, however the file's strings are read.
-    if (!fits && field.kind == Field::Kind::kNumber) has_fraction_[Index(Way::kCommaNumber)] = true;
     if (i == 0) {
       ascends_ = ascends_ && fits && whole > last_whole_;
       last_whole_ = whole;
     }
-  }
-  if (field.kind == Field::Kind::kNumber) {
-    ++json_numbers_;
-  } else if (json_numbers_ > 0 && !numbers[1].has_value()) {
-    numbers[1] = ReadNumber(text, ',');  // JSON numbers alone may have made that way hopeless
   }
   const bool differ = numbers[0] && numbers[1] && numbers[0]->text != numbers[1]->text;
   if (differ && decimal_matters_.line == 0) decimal_matters_ = {line, std::string(text)};

@@ -65,8 +65,9 @@ class ColumnFacts {
   bool all_whole(Way way) const { return !has_fraction_[Index(way)]; }
   // Numbers that decimal point and comma make different ones.
   const Example& decimal_matters() const { return decimal_matters_; }
-  // They are readable only with a decimal point, whatever the strings beside them use.
-  int64_t json_numbers() const { return json_numbers_; }
+  // Whether some values are integers, and the others, such as 2,2, could be lists of integers as
+  // well as numbers. `separator` is that of the file's fields, or 0 for JSON.
+  bool MayHoldLists(char separator) const;
   const Example& order_matters() const { return order_matters_; }
   bool has_times() const { return times_ > 0; }
   bool has_zones() const { return zones_ > 0; }
@@ -90,6 +91,7 @@ class ColumnFacts {
   void AddNumber(const Field& field, std::string_view text, int64_t line);
   void AddMoment(std::string_view text, int64_t line);
   void AddWord(std::string_view text, int64_t line);
+  void CountDigits(std::string_view text);
   void CountUnit(std::string_view text, int64_t line);
   std::string TakeUnit(std::string_view text);
   int64_t shaped(CodeShape shape) const { return shapes_[static_cast<size_t>(shape)]; }
@@ -105,7 +107,9 @@ class ColumnFacts {
   std::array<int64_t, static_cast<size_t>(CodeShape::kLetter) + 1> shapes_{};
   bool has_points_ = false;       // or decimal commas
   bool has_long_values_ = false;  // longer than 31.12.45
-  int64_t json_numbers_ = 0;
+  int64_t integers_ = 0;          // digits alone
+  int64_t lists_ = 0;             // digits and commas
+  bool has_ungrouped_thousands_ = false;
   int64_t times_ = 0;
   int64_t zones_ = 0;
   bool ascends_ = true;

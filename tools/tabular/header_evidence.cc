@@ -25,7 +25,9 @@ Look LookOf(const Field& field) {
       ReadMoment(text, DateOrder::kMonthFirst).has_value()) {
     return Look::kMoment;
   }
-  return SplitUnit(text).has_value() ? Look::kMeasure : Look::kWord;
+  // A UUID that begins with digits has the form of a number with a unit.
+  const bool is_measure = SplitUnit(text).has_value() && PatternOf(field) != TextPattern::kUuid;
+  return is_measure ? Look::kMeasure : Look::kWord;
 }
 
 std::optional<int> IntegerIn(const Field& field) {

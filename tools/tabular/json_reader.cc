@@ -114,7 +114,12 @@ void JsonReader::EnterMember(std::string_view member) {
                     fmt::join(names, ", "));
     return;
   }
-  if (!names.empty()) {
+  if (!names.empty() && member.empty()) {
+    doubt_ = fmt::format(
+        "--member={} loads that array, and skips {}; to load the object as one row, enclose it in "
+        "[]",
+        table->first, fmt::join(names, ", "));
+  } else if (!names.empty()) {
     remark_ = fmt::format("the rows are in \"{}\"; these members are skipped: {}", table->first,
                           fmt::join(names, ", "));
   }

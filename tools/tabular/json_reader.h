@@ -21,6 +21,8 @@ class JsonReader final : public RowReader {
   JsonReader(std::string_view text, std::string_view member);
   // For the user: which members of the outer object are not loaded. May be empty.
   const std::string& remark() const { return remark_; }
+  // Not empty if members would be skipped that the user has not agreed to. It names the flag.
+  const std::string& doubt() const { return doubt_; }
   bool Next(Row* row) override;
   size_t position() const override { return at_; }
 
@@ -41,6 +43,7 @@ class JsonReader final : public RowReader {
   bool in_array_ = false;
   bool in_member_ = false;
   std::string remark_;
+  std::string doubt_;
   std::map<std::string, size_t, std::less<>> places_;  // in names_
 };
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <span>
+#include <utility>
 
 #include "absl/strings/str_split.h"
 #include "tabular/column_facts.h"
@@ -17,6 +18,8 @@ namespace steno::tabular {
 namespace {
 
 constexpr std::string_view kSeparators = ",;\t|";
+constexpr std::pair<std::string_view, char> kSeparatorNames[] = {
+    {"tab", '\t'}, {"comma", ','}, {"semicolon", ';'}, {"space", ' '}};
 constexpr size_t kSampleBytes = 256 << 10;
 constexpr size_t kSampleRows = 200;
 constexpr size_t kRowsAboveMax = 20;
@@ -83,16 +86,46 @@ double Fit(std::string_view text, char separator) {
   return alike / static_cast<double>(rows.size()) * whole / fields + kTypedWeight * typed / fields;
 }
 
-char FindSeparator(std::string_view text) {
-  char best = kSeparators[0];
+// Returns those that fit best, or the comma if none fits.
+std::string FindSeparators(std::string_view text) {
+  constexpr double kRounding = 1e-9;
+  std::string best = ",";
   double best_fit = 0;
   for (const char separator : kSeparators) {
     const double fit = Fit(text, separator);
-    if (fit <= best_fit) continue;
-    best = separator;
+    if (fit <= 0 || fit < best_fit - kRounding) continue;
+    if (fit > best_fit + kRounding) best.clear();
+    best += separator;
     best_fit = fit;
   }
   return best;
+}
+
+Question::Answer SeparatorAnswer(char separator, std::string meaning) {
+  std::string value(1, separator);
+  for (const auto& [name, one] : kSeparatorNames) {
+    if (one == separator) value = name;
+  }
+  return {"separator", std::move(value), std::move(meaning)};
+}
+
+// Keeps the first question, because the later ones depend on its answer.
+void AskAbout(const Row& row, std::vector<Question::Answer> answers, Layout* layout) {
+  if (!layout->question.has_value()) layout->question = AskAboutRow(row, std::move(answers));
+}
+
+Question::Answer HeaderLineAnswer(const Row& row, std::string meaning) {
+  return {"header-line", std::to_string(row.line), std::move(meaning)};
+}
+
+// Returns the end of `rows`, since there is no header until the question is answered.
+size_t AskForHeader(const std::vector<Row>& rows, size_t at, Layout* layout) {
+  constexpr char kNames[] = "the names of the columns";
+  AskAbout(rows[at],
+           {at == 0 ? Question::Answer{"header", "on", kNames} : HeaderLineAnswer(rows[at], kNames),
+            {"header", "off", "a row of data"}},
+           layout);
+  return rows.size();
 }
 
 size_t CountFilled(const Row& row) {
@@ -204,15 +237,17 @@ size_t PreferSparseHeader(const std::vector<Row>& rows, size_t names, Layout* la
   // A date or a number belongs to a title, such as "Exported,2024-03-01,,,".
   const bool has_only_words = std::ranges::none_of(above.fields, &IsTyped);
   if (has_only_words && OnlyFirstStandsOut(std::span(rows).subspan(names - 1))) return names - 1;
-  layout->remarks.push_back(
-      fmt::format("line {0} may be the header instead of line {1}; --header-line={0} reads it so",
-                  above.line, rows[names].line));
+  const auto is_moment = [](const Field& field) {
+    return ReadMoment(field.text, DateOrder::kDayFirst).has_value() ||
+           ReadMoment(field.text, DateOrder::kMonthFirst).has_value();
+  };
+  if (std::ranges::none_of(above.fields, is_moment)) {
+    AskAbout(above,
+             {HeaderLineAnswer(above, "the names of the columns"),
+              HeaderLineAnswer(rows[names], "a title above the names")},
+             layout);
+  }
   return names;
-}
-
-std::string MayBeHeader(const Row& row, std::string_view flag) {
-  return fmt::format("line {} is read as data, but may be a header; {} reads it so", row.line,
-                     flag);
 }
 
 // FindNames takes any row of text for the header. Returns the end of `rows` if that row is data.
@@ -220,14 +255,8 @@ size_t ConfirmNames(const std::vector<Row>& rows, size_t names, Layout* layout) 
   const HeaderVerdict verdict = JudgeTextRow(std::span(rows).subspan(names));
   if (verdict == HeaderVerdict::kNames) return names;
   // Without a header, titles above the row would be loaded as data.
-  if (verdict == HeaderVerdict::kData && names == 0) {
-    layout->remarks.push_back(MayBeHeader(rows[0], "--header=on"));
-    return rows.size();
-  }
-  layout->remarks.push_back(
-      fmt::format("line {} is read as the header, but may be data; --header=off reads it so",
-                  rows[names].line));
-  return names;
+  if (verdict == HeaderVerdict::kData && names == 0) return rows.size();
+  return AskForHeader(rows, names, layout);
 }
 
 // Looks for a header that FindNames cannot recognize: the first row that is mostly filled, or the
@@ -248,19 +277,7 @@ size_t FindNamesByEvidence(const std::vector<Row>& rows, const LayoutOptions& op
   }
   if (verdict == HeaderVerdict::kData) return rows.size();
   if (options.has_names.has_value()) return IsData(verdict) ? rows.size() : at;
-  if (verdict == HeaderVerdict::kAmbiguous && options.may_ask) {
-    const std::string excerpt = Excerpt(full->source);
-    layout->question = {.flag = "header",
-                        .example = excerpt.substr(1, excerpt.size() - 2),
-                        .place = fmt::format("line {}", full->line),
-                        .answers = {{"on", "the names of the columns"}, {"off", "a row of data"}}};
-  } else {
-    // Without evidence for this row, --header=on takes the first one.
-    const std::string flag =
-        IsData(verdict) && at > 0 ? fmt::format("--header-line={}", full->line) : "--header=on";
-    layout->remarks.push_back(MayBeHeader(*full, flag));
-  }
-  return rows.size();
+  return AskForHeader(rows, at, layout);
 }
 
 // `sep=;`, the line that tells Excel.
@@ -386,6 +403,7 @@ size_t TakeHeaderAt(const std::vector<Row>& rows, int64_t line, Layout* layout) 
 // Returns whether the rows, which have one field, look like columns with blanks between them.
 bool HasColumnsBetweenBlanks(std::span<const Row> rows) {
   constexpr size_t kRowsMin = 3;
+  if (rows[0].fields[0].text.find(' ') == std::string::npos) return false;
   size_t aligned = 0;
   std::map<size_t, size_t> with_values;  // rows, by their number of words
   for (const Row& row : rows) {
@@ -410,7 +428,45 @@ size_t CountRowsAbove(std::string_view text, const Layout& layout) {
   return count;
 }
 
+char ChooseSeparator(std::string_view text, const LayoutOptions& options, Layout* layout) {
+  const std::string best = FindSeparators(text);
+  std::vector<Question::Answer> answers;
+  if (best.size() > 1) {
+    for (const char one : best) {
+      answers.push_back(SeparatorAnswer(one, "split at " + Excerpt({&one, 1})));
+    }
+  } else if (best == "," && IsColumnOfNumbers(text, options)) {
+    layout->remarks.emplace_back("each line is read as one number; --separator=, splits it");
+    return ';';
+  } else if (best == "," && HasCommasOnlyInNumbers(text)) {
+    answers = {SeparatorAnswer(',', "several fields"), SeparatorAnswer(';', "one number")};
+  }
+  if (answers.empty()) return best[0];
+  const std::vector<Row> rows = ReadSample(text, {.separator = best[0]});
+  const auto split =
+      std::ranges::find_if(rows, [](const Row& row) { return row.fields.size() > 1; });
+  if (split != rows.end()) AskAbout(*split, std::move(answers), layout);
+  return best[0];
+}
+
+// COPY's text format has no quoting, but other programs write both its escapes and quotes.
+void AskForQuotes(Layout* layout) {
+  if (layout->question.has_value()) return;
+  layout->question = {.example = "a field in quotes",
+                      .place = "in a file with \\N",
+                      .answers = {{"quotes", "on", "without its quotes, as in CSV"},
+                                  {"quotes", "off", "with them, as in COPY's text format"}}};
+}
+
 }  // namespace
+
+std::optional<char> ParseSeparator(std::string_view text) {
+  for (const auto& [name, separator] : kSeparatorNames) {
+    if (text == name) return separator;
+  }
+  const bool is_possible = text.size() == 1 && text != "\"" && text != "\n";
+  return is_possible ? std::optional(text[0]) : std::nullopt;
+}
 
 Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   std::optional<char> separator = options.separator;
@@ -418,23 +474,14 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   Layout layout;
   const std::optional<char> told = SeparatorLine(text);
   if (!separator.has_value()) separator = told;
-  layout.dialect.separator = separator.has_value() ? *separator : FindSeparator(text);
-  if (!separator.has_value() && layout.dialect.separator == ',' &&
-      IsColumnOfNumbers(text, options)) {
-    layout.dialect.separator = ';';
-    layout.remarks.emplace_back("each line is read as one number; --separator=, splits it");
-  } else if (!separator.has_value() && layout.dialect.separator == ',' &&
-             HasCommasOnlyInNumbers(text)) {
-    layout.remarks.emplace_back(
-        "lines are split at commas, but each may be one number; --separator=';' reads them so");
-  }
+  layout.dialect.separator =
+      separator.has_value() ? *separator : ChooseSeparator(text, options, &layout);
+  layout.dialect.quotes = options.quotes.value_or(true);
   std::vector<Row> rows = ReadSample(text, layout.dialect);
   layout.dialect.verbatim = verbatim;
   layout.dialect.escapes = !verbatim && layout.dialect.separator == '\t' && HasCopyEscapes(text);
-  if (layout.dialect.escapes && HasQuotedTabField(text)) {
-    layout.remarks.emplace_back(
-        "quotes around a field are removed; if they are data, as in COPY's text format, load the "
-        "file with \\copy in steno sql");
+  if (layout.dialect.escapes && !options.quotes.has_value() && HasQuotedTabField(text)) {
+    AskForQuotes(&layout);
   }
   if (told.has_value() && !rows.empty()) {
     rows.erase(rows.begin());
@@ -451,14 +498,13 @@ Layout FindLayout(std::string_view text, const LayoutOptions& options) {
   }
   if (!separator.has_value() && layout.width == 1 &&
       HasColumnsBetweenBlanks(std::span(rows).subspan(begin))) {
-    layout.remarks.emplace_back(
-        "each line is read as one value, but blanks may separate columns; --separator=' ' splits "
-        "at each blank, so shorten runs of them first");
+    AskAbout(rows[begin],
+             {SeparatorAnswer(',', "one field"), SeparatorAnswer(' ', "split at each blank")},
+             &layout);
   }
   layout.first_line = rows[begin].line;
   layout.skipped = CountRowsAbove(text, layout);
   if (layout.width == 1) layout.dialect.keeps_fences_below = layout.first_line;
-  layout.may_have_units = layout.has_names && options.finds_units;
   if (layout.has_names) {
     for (const Field& field : rows[begin].fields) layout.names.push_back(field.text);
   }

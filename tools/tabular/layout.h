@@ -19,12 +19,11 @@ struct Layout {
   size_t width = 0;    // fields of a row
   // The row below those skipped has the names.
   bool has_names = false;
-  bool may_have_units = false;     // in the row below the names
   std::vector<std::string> names;  // empty ones where there are none
   int64_t first_line = 0;          // of the table
   // For the user: which lines are skipped, and whether short rows are padded.
   std::vector<std::string> remarks;
-  std::optional<Question> question;  // set if the first row may be names or data
+  std::optional<Question> question;  // set if the separator or the header is ambiguous
 };
 
 // What the user has said; the rest is detected.
@@ -34,9 +33,11 @@ struct LayoutOptions {
   int64_t header_line = 0;  // 0: not known
   bool verbatim = false;    // see Dialect
   bool decimal_comma = false;
-  bool finds_units = true;
-  bool may_ask = true;  // false: a first row that may be a header is data, with a remark
+  std::optional<bool> quotes;  // see Dialect
 };
+
+// Reads a value of --separator: one character, or tab, comma, semicolon or space.
+std::optional<char> ParseSeparator(std::string_view text);
 
 // Looks at the first rows. If none of them begins in `header_line`, the layout has no names.
 Layout FindLayout(std::string_view text, const LayoutOptions& options);

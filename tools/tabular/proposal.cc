@@ -22,10 +22,11 @@ class Proposer {
   Proposer(const Survey& survey, const ProposalOptions& options)
       : skips_errors_(options.skips_errors),
         dates_told_(options.dates.has_value()),
-        json_may_decide_(!options.decimal.has_value() &&
-                         std::ranges::any_of(survey.columns, &ColumnFacts::json_numbers)),
-        dates_(Way::kDayFirst, Way::kMonthFirst, DatesTold(options), survey.columns),
-        decimal_(Way::kPointNumber, Way::kCommaNumber, DecimalTold(options), survey.columns) {}
+        decimal_told_(options.decimal.has_value()),
+        separator_(survey.separator),
+        dates_(Way::kDayFirst, Way::kMonthFirst, DatesTold(options), survey.columns, separator_),
+        decimal_(Way::kPointNumber, Way::kCommaNumber, DecimalTold(options), survey.columns,
+                 separator_) {}
 
   void SetDates(const ColumnFacts& facts, Column* column) {
     const std::optional<Way> way = dates_.Choose(facts);
@@ -37,13 +38,6 @@ class Proposer {
     if (!way.has_value()) Ask(AskForDecimal(facts.decimal_matters(), column->called));
     column->decimal = way == Way::kCommaNumber ? ',' : '.';
     column->unit = facts.unit();
-    const Example& example = facts.decimal_matters();
-    if (json_may_decide_ && way == Way::kPointNumber && example.line > 0) {
-      remarks_.push_back(fmt::format(
-          "line {}, column \"{}\": {} is read with a decimal point, like JSON's numbers; "
-          "--decimal=comma reads it with a comma",
-          example.line, column->called, Excerpt(example.text)));
-    }
   }
   void SetType(const ColumnFacts& facts, Column* column);
   std::vector<Question> TakeQuestions() { return std::move(questions_); }
@@ -59,7 +53,9 @@ class Proposer {
     return *options.decimal == '.' ? Way::kPointNumber : Way::kCommaNumber;
   }
   void Ask(Question question) {
-    const auto same = [&](const Question& other) { return other.flag == question.flag; };
+    const auto same = [&](const Question& other) {
+      return other.answers[0].flag == question.answers[0].flag;
+    };
     if (std::none_of(questions_.begin(), questions_.end(), same)) {
       questions_.push_back(std::move(question));
     }
@@ -70,7 +66,8 @@ class Proposer {
 
   const bool skips_errors_;
   const bool dates_told_;
-  const bool json_may_decide_;  // JSON numbers can make strings be read with a decimal point
+  const bool decimal_told_;
+  const char separator_;
   const WayChooser dates_;
   const WayChooser decimal_;
   std::vector<Question> questions_;
@@ -117,6 +114,14 @@ void Proposer::SetType(const ColumnFacts& facts, Column* column) {
     type = TypeId::kTime;
   } else if (nearly(Way::kPointNumber, Way::kCommaNumber) && !facts.has_other_units()) {
     if (KeepsAsText(facts, Way::kPointNumber, Way::kCommaNumber, "number", *column)) return;
+    if (facts.MayHoldLists(separator_) && !decimal_told_ &&
+        decimal_.of_file() != Way::kCommaNumber) {
+      remarks_.push_back(
+          fmt::format("column \"{}\" mixes integers with values that have commas, so it is text; "
+                      "--decimal reads them as numbers",
+                      column->called));
+      return;
+    }
     SetDecimal(facts, column);
     const Way way = column->decimal == '.' ? Way::kPointNumber : Way::kCommaNumber;
     type = facts.all_whole(way) ? TypeId::kInt8 : TypeId::kNumeric;

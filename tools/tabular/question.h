@@ -4,18 +4,22 @@
 #include <string>
 #include <vector>
 
+#include "tabular/row.h"
+
 namespace steno::tabular {
 
 struct Question {
   struct Answer {
-    std::string value;    // of the flag
+    std::string flag;  // without dashes
+    std::string value;
     std::string meaning;  // what the example is then
   };
-  std::string flag;  // without dashes
   std::string example;
   std::string place;  // of the example: `line 3, column "due"`
   std::vector<Answer> answers;
 };
+
+Question AskAboutRow(const Row& row, std::vector<Question::Answer> answers);
 
 // In one line, with the flags: how a program that nobody watches refuses the file.
 std::string DescribeQuestion(const Question& question);

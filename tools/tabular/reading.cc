@@ -30,12 +30,12 @@ std::string NumberText(const std::string& text, char decimal) {
 }  // namespace
 
 WayChooser::WayChooser(Way first, Way second, std::optional<Way> told,
-                       const std::vector<ColumnFacts>& columns)
+                       const std::vector<ColumnFacts>& columns, char separator)
     : first_(first), second_(second), known_(told) {
   bool agree = true;
   for (const ColumnFacts& column : columns) {
     if (!column.NearlyAll(first) && !column.NearlyAll(second)) continue;
-    if (column.has_identifiers()) continue;
+    if (column.has_identifiers() || column.MayHoldLists(separator)) continue;
     const std::optional<Way> proven = ProvenBy(column);
     if (!proven.has_value()) continue;
     agree = agree && (!usual_.has_value() || *usual_ == *proven);
@@ -59,19 +59,17 @@ std::optional<Way> WayChooser::Choose(const ColumnFacts& column) const {
 }
 
 Question AskForDecimal(const Example& example, const std::string& column) {
-  return {.flag = "decimal",
-          .example = example.text,
+  return {.example = example.text,
           .place = Place(example, column),
-          .answers = {{"point", NumberText(example.text, '.')},
-                      {"comma", NumberText(example.text, ',')}}};
+          .answers = {{"decimal", "point", NumberText(example.text, '.')},
+                      {"decimal", "comma", NumberText(example.text, ',')}}};
 }
 
 Question AskForDates(const Example& example, const std::string& column) {
-  return {.flag = "dates",
-          .example = example.text,
+  return {.example = example.text,
           .place = Place(example, column),
-          .answers = {{"day-first", DateText(example.text, DateOrder::kDayFirst)},
-                      {"month-first", DateText(example.text, DateOrder::kMonthFirst)}}};
+          .answers = {{"dates", "day-first", DateText(example.text, DateOrder::kDayFirst)},
+                      {"dates", "month-first", DateText(example.text, DateOrder::kMonthFirst)}}};
 }
 
 }  // namespace steno::tabular

@@ -15,9 +15,11 @@ namespace steno::tabular {
 class WayChooser {
  public:
   WayChooser(Way first, Way second, std::optional<Way> told,
-             const std::vector<ColumnFacts>& columns);
+             const std::vector<ColumnFacts>& columns, char separator);
   // Null where nothing decides and the ways differ.
   std::optional<Way> Choose(const ColumnFacts& column) const;
+  // Returns the way of the flag, or else the one that the columns prove.
+  std::optional<Way> of_file() const { return known_.has_value() ? known_ : usual_; }
 
  private:
   std::optional<Way> ProvenBy(const ColumnFacts& column) const;

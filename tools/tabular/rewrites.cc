@@ -64,13 +64,6 @@ std::string Rewrites::CheckQuotes(const Row& row, const Dialect& dialect) {
   return {};
 }
 
-void Rewrites::NoteRepeatedMember(const Row& row) {
-  if (row.repeated.empty()) return;
-  examples_.try_emplace({0, kRows},
-                        fmt::format("line {}: member {} is repeated; only its last value is loaded",
-                                    row.line, Excerpt(row.repeated)));
-}
-
 std::vector<std::string> Rewrites::Describe() const {
   std::vector<std::string> lines;
   lines.reserve(examples_.size());

@@ -30,7 +30,6 @@ class Rewrites {
   // Notes a quoted field that looks as if it had swallowed the rows below it. If it almost
   // certainly has, returns why the row is invalid.
   std::string CheckQuotes(const Row& row, const Dialect& dialect);
-  void NoteRepeatedMember(const Row& row);
 
   // One line for each example, in column order.
   std::vector<std::string> Describe() const;

@@ -122,10 +122,17 @@ RandomTable MakeRandomTextTable(Rng& rng) {
 void ExpectRoundTrip(const RandomTable& table) {
   Source source;
   ASSERT_EQ(source.Open(table.file, {}), "");
+  // Two integers with a comma between them are also one number.
+  if (source.question().has_value() && table.names.empty() && table.types.size() == 2) {
+    ASSERT_EQ(source.question()->answers[0].flag, "separator");
+    SourceOptions options;
+    options.separator = ',';
+    ASSERT_EQ(source.Open(table.file, options), "");
+  }
   ASSERT_FALSE(source.question().has_value());
   ASSERT_EQ(source.layout().has_names, !table.names.empty());
   if (!table.names.empty()) EXPECT_EQ(source.layout().names, table.names);
-  const Survey survey = LookAtRows(&source, std::nullopt, [](size_t) {});
+  const Survey survey = LookAtRows(&source, {}, [](size_t) {});
   Proposal proposal;
   ASSERT_EQ(ProposeTable(survey, {}, &proposal), "");
   ASSERT_TRUE(proposal.questions.empty());

@@ -29,9 +29,9 @@ std::string CopyRows(const Source& source, const Proposal& proposal, const RowEv
   const size_t width = source.is_json() ? 0 : source.layout().width;
   std::string text;
   for (Row row; reader->Next(&row);) {
-    rewrites->NoteRepeatedMember(row);
     std::string problem =
         source.is_json() ? "" : rewrites->CheckQuotes(row, source.layout().dialect);
+    if (!row.repeated.empty()) problem = "member " + Excerpt(row.repeated) + " is repeated";
     if (problem.empty()) problem = AppendRow(row, proposal, width, rewrites, &text);
     if (problem.empty()) {
       lines->Add(row.line);

@@ -96,7 +96,7 @@ std::string_view SeparatedReader::TakePlain() {
 void SeparatedReader::ReadField(Field* field) {
   field->text.clear();
   field->raw = {};
-  if (ReadQuoted(field)) return;
+  if (dialect_.quotes && ReadQuoted(field)) return;
   field->raw = TakePlain();
   const std::string_view plain = dialect_.verbatim ? field->raw : Trim(field->raw);
   const bool missing = plain.empty() || (plain == "\\N" && !dialect_.verbatim);

@@ -21,6 +21,8 @@ struct Dialect {
   bool escapes = false;
   // Unquoted fields keep their blanks and backslashes, and \N is text.
   bool verbatim = false;
+  // If false, double quotes are ordinary characters.
+  bool quotes = true;
   // Shorter rows are filled up to this width with missing values.
   size_t padded_width = 0;
   // Below this line, a row that looks like a Markdown fence is data, unless it closes the text.

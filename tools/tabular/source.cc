@@ -5,14 +5,11 @@
 #include <utility>
 
 #include "absl/strings/match.h"
-#include "base/utf8.h"
 #include "tabular/encoding.h"
 #include "tabular/json_reader.h"
 
 namespace steno::tabular {
 namespace {
-
-constexpr std::string_view kCommonCodePage = "windows-1252";
 
 // What people take for a table although it is none, by its first bytes.
 std::string DescribeOther(std::string_view bytes) {
@@ -28,56 +25,14 @@ std::string DescribeOther(std::string_view bytes) {
   return {};
 }
 
-std::string DescribeDoubt(const EncodingGuess& guess) {
-  std::string out = fmt::format("read as {}, so that line {} is \"{}\"", guess.readings[0].encoding,
-                                guess.line, guess.readings[0].text);
-  for (size_t i = 1; i < guess.readings.size(); ++i) {
-    out += fmt::format("; --encoding={} makes it \"{}\"", guess.readings[i].encoding,
-                       guess.readings[i].text);
-  }
-  return out;
-}
-
-Question AskForEncoding(const EncodingGuess& guess) {
-  Question question{.flag = "encoding",
-                    .example = "text that is not UTF-8",
-                    .place = fmt::format("line {}", guess.line),
-                    .answers = {}};
-  for (const EncodingGuess::Reading& reading : guess.readings) {
-    question.answers.push_back({reading.encoding, "\"" + reading.text + "\""});
-  }
-  return question;
-}
-
 }  // namespace
 
-std::string Source::FindEncoding(std::string_view* bytes) {
-  const EncodingGuess guess = GuessEncoding(*bytes);
-  if (!guess.error.empty()) return guess.error + "; --encoding names another one";
-  encoding_ = guess.name;
-  bytes->remove_prefix(guess.mark_bytes);
-  if (!encoding_.empty()) return {};
-  const EncodingGuess::Reading& likeliest = guess.readings[0];
-  if (guess.readings.size() > 1 && likeliest.encoding != kCommonCodePage) {
-    question_ = AskForEncoding(guess);
-    return {};
-  }
-  encoding_ = likeliest.encoding;
-  doubt_ = DescribeDoubt(guess);
-  return {};
-}
-
-std::string Source::Open(std::string_view bytes, const SourceOptions& options) {
-  question_.reset();
-  ignored_lines_.clear();
-  doubt_.clear();
-  std::string other = DescribeOther(bytes);
-  if (!other.empty()) return other;
-  encoding_ = options.encoding;
-  if (encoding_.empty()) {
-    std::string error = FindEncoding(&bytes);
-    if (!error.empty() || question_.has_value()) return error;
-  }
+std::string Source::Decode(std::string_view bytes, const std::string& given_encoding) {
+  // A mark wins, so that one --encoding serves files with and without one.
+  encoding_ = EncodingOfMark(bytes);
+  if (encoding_.empty()) encoding_ = given_encoding;
+  const bool is_assumed = encoding_.empty();
+  if (is_assumed) encoding_ = "UTF-8";
   text_ = bytes;
   if (!absl::EqualsIgnoreCase(encoding_, "UTF-8")) {
     decoded_.clear();
@@ -85,17 +40,28 @@ std::string Source::Open(std::string_view bytes, const SourceOptions& options) {
     if (!error.empty()) return error;
     text_ = decoded_;
   }
-  // Converters leave the mark of UTF-16 where they were told which kind it is.
   constexpr std::string_view kMark = "\ufeff";
   if (text_.starts_with(kMark)) text_.remove_prefix(kMark.size());
-  const std::string_view invalid = utf8::FindInvalid(text_);
-  if (!invalid.empty()) {
-    return fmt::format("the file is not text: it has a byte 0x{:02x}",
-                       static_cast<unsigned char>(invalid[0]));
-  }
+  std::string error = CheckUtf8(text_);
+  if (error.empty() || !is_assumed) return error;
+  needs_flag_ = true;
+  return error + "; name the encoding, such as --encoding=windows-1252, windows-1250 or UTF-16LE";
+}
+
+std::string Source::Open(std::string_view bytes, const SourceOptions& options) {
+  question_.reset();
+  ignored_lines_.clear();
+  needs_flag_ = false;
+  std::string error = DescribeOther(bytes);
+  if (error.empty()) error = Decode(bytes, options.encoding);
+  if (!error.empty()) return error;
   is_json_ = LooksLikeJson(text_);
   member_ = options.member;
-  if (is_json_) return {};
+  if (is_json_) {
+    error = JsonReader(text_, member_).doubt();
+    needs_flag_ = !error.empty();
+    return error;
+  }
   if (!member_.empty()) return "--member applies only to JSON";
   layout_ = FindLayout(text_, options);
   if (options.header_line > 0 && !layout_.has_names) {

@@ -33,7 +33,9 @@ class Source {
 
   // `bytes` outlives it. The error, or empty.
   std::string Open(std::string_view bytes, const SourceOptions& options);
-  // Set if the encoding or the header is ambiguous; then there are no rows yet.
+  // Whether that error names a flag that the file needs.
+  bool needs_flag() const { return needs_flag_; }
+  // Set if the layout is ambiguous. Until it is answered, the rows are those of one possible layout.
   const std::optional<Question>& question() const { return question_; }
 
   // The row that begins in this line is no data: readers go past it.
@@ -45,19 +47,16 @@ class Source {
   bool is_json() const { return is_json_; }
   const Layout& layout() const { return layout_; }  // unless it is JSON
   const std::string& encoding() const { return encoding_; }
-  // An old code page that was taken for the likeliest, with a line to see whether it is: empty
-  // where there was no doubt.
-  const std::string& doubt() const { return doubt_; }
   // For the user: what is skipped or padded.
   std::vector<std::string> Remarks() const;
 
  private:
-  std::string FindEncoding(std::string_view* bytes);
+  std::string Decode(std::string_view bytes, const std::string& given_encoding);
 
   std::string decoded_;
   std::string_view text_;  // UTF-8, in `decoded_` or where the file is
   std::string encoding_;
-  std::string doubt_;
+  bool needs_flag_ = false;
   std::string member_;
   std::optional<Question> question_;
   bool is_json_ = false;

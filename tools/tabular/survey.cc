@@ -39,7 +39,10 @@ Survey Read(const Source& source, const std::function<void(size_t)>& on_position
   constexpr int64_t kRowsBetween = 1000;
   Survey survey;
   const std::unique_ptr<RowReader> reader = source.NewReader();
-  if (!source.is_json()) survey.columns.resize(source.layout().width);
+  if (!source.is_json()) {
+    survey.columns.resize(source.layout().width);
+    survey.separator = source.layout().dialect.separator;
+  }
   Row row;
   for (; reader->Next(&row); ++survey.rows) {
     if (survey.rows % kRowsBetween == 0) on_position(reader->position());
@@ -70,13 +73,16 @@ bool IsAloneIn(const ColumnFacts& column, int64_t line) {
   });
 }
 
+bool IsInBrackets(std::string_view text) {
+  return (text.starts_with('(') && text.ends_with(')')) ||
+         (text.starts_with('[') && text.ends_with(']'));
+}
+
 // "(kg)" and "[kg]" are kg; a dash and its kin stand for none.
 std::string UnitIn(const Field& field) {
   std::string_view text = TrimValue(field.text);
   if (MeansMissing(text)) return "";
-  const bool in_brackets = (text.starts_with('(') && text.ends_with(')')) ||
-                           (text.starts_with('[') && text.ends_with(']'));
-  if (in_brackets) text = text.substr(1, text.size() - 2);
+  if (IsInBrackets(text)) text = text.substr(1, text.size() - 2);
   return std::string(text);
 }
 
@@ -138,34 +144,54 @@ int64_t LineOfTotal(const Survey& survey, const Ends& ends) {
   return is_total ? ends.last.line : ends.last_line;
 }
 
+// Whether a row that looks like units has a word that could also be a value.
+bool MayBeData(const Row& row) {
+  return std::ranges::any_of(row.fields, [](const Field& field) {
+    return !UnitIn(field).empty() && !IsInBrackets(TrimValue(field.text));
+  });
+}
+
+Question AskForUnits(const Row& row) {
+  return AskAboutRow(
+      row, {{"units", "on", "the units of the columns"}, {"units", "off", "a row of data"}});
+}
+
 Question AskForTotal(const Field& sum, int64_t line) {
-  return {.flag = "total",
-          .example = sum.text,
+  return {.example = sum.text,
           .place = fmt::format("line {}", line),
-          .answers = {{"on", "the sum of the rows above, which is left out"},
-                      {"off", "a value like the others"}}};
+          .answers = {{"total", "on", "the sum of the rows above, which is left out"},
+                      {"total", "off", "a value like the others"}}};
 }
 
 }  // namespace
 
-Survey LookAtRows(Source* source, std::optional<bool> has_total,
-                  const std::function<void(size_t)>& on_position) {
+Survey LookAtRows(Source* source, Margins margins, const std::function<void(size_t)>& on_position) {
   // It is called again once its question is answered, and finds the units again.
   source->IgnoreNothing();
   Ends ends;
   Survey survey = Read(*source, on_position, &ends);
   if (source->is_json() || !survey.error.empty()) return survey;
   std::vector<std::string> units;
-  if (source->layout().may_have_units) units = FindUnits(survey, ends.first);
+  if (source->layout().has_names && margins.has_units.value_or(true)) {
+    units = FindUnits(survey, ends.first);
+  }
+  if (!units.empty() && !margins.has_units.has_value() && MayBeData(ends.first)) {
+    survey.question = AskForUnits(ends.first);
+    return survey;
+  }
+  if (units.empty() && margins.has_units.value_or(false)) {
+    survey.error = "--units: the row below the header does not look like units";
+    return survey;
+  }
   const std::string_view units_text = units.empty() ? "" : ends.first.source;
   const int64_t units_line = units.empty() ? 0 : ends.first.line;
   if (units_line != 0) {
     source->Ignore(units_line);
     survey = Read(*source, on_position, &ends);
   }
-  const Field* const sum = has_total.has_value() ? nullptr : FindTotal(survey, ends.last);
+  const Field* const sum = margins.has_total.has_value() ? nullptr : FindTotal(survey, ends.last);
   if (sum != nullptr) survey.question = AskForTotal(*sum, ends.last.line);
-  if (has_total.value_or(false)) {
+  if (margins.has_total.value_or(false)) {
     const int64_t total_line = LineOfTotal(survey, ends);
     source->Ignore(total_line);
     survey = Read(*source, on_position, &ends);

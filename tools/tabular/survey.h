@@ -1,7 +1,7 @@
 // All rows of a file, looked at once: what its columns hold, and which rows are no data.
 //
 //   amount     names
-//   EUR        units ─► found by themselves: nothing else in such a row, and no number above others
+//   EUR        units ─► a question, as a word above numbers may be a value, unless it is in brackets
 //   12.50
 //   30.00
 //   42.50      a sum ─► a question, as one row of data may be the sum of the others by chance
@@ -23,19 +23,25 @@ namespace steno::tabular {
 struct Survey {
   std::vector<std::string> names;
   std::vector<ColumnFacts> columns;
-  int64_t rows = 0;  // of data
+  int64_t rows = 0;    // of data
+  char separator = 0;  // 0 for JSON
   std::string error;
   int64_t units_line = 0;          // 0: there is no row of units
   std::string units_text;          // that row, as the file has it
   std::vector<std::string> units;  // by column; empty ones where there are none
   int64_t total_line = 0;          // 0: no totals row is skipped
-  // Set where the last row may be a sum.
+  // Set if the first row may be units, or the last one a sum.
   std::optional<Question> question;
 };
 
-// Rows that are no data are ignored by `source` from then on. `has_total`: whether the last row is
-// a sum, if that is known. `on_position` is told how many bytes of the source have been read.
-Survey LookAtRows(Source* source, std::optional<bool> has_total,
-                  const std::function<void(size_t)>& on_position);
+// What the user has said about the rows at the ends.
+struct Margins {
+  std::optional<bool> has_units;
+  std::optional<bool> has_total;
+};
+
+// Rows that are no data are ignored by `source` from then on. `on_position` is told how many bytes
+// of the source have been read.
+Survey LookAtRows(Source* source, Margins margins, const std::function<void(size_t)>& on_position);
 
 }  // namespace steno::tabular

@@ -2,7 +2,7 @@
 //   import [as=ENCODING] [mark] [crlf] [encoding=E] [separator=S] [header=on|off]
 //          [decimal=point|comma] [dates=day-first|month-first] [key=(a, b)] [text=(a, b)]
 //          [total=on|off] [into=(name:oid, ...)] [verbatim] [member=NAME] [remarks]
-//          [header_line=N] [skip_errors]
+//          [header_line=N] [skip_errors] [units=on|off] [quotes=on|off]
 //     The input is a file: stored in ENCODING, with a byte-order mark, with CRLF. Prints how it is
 //     read, the questions, or the table, COPY's data and the rows that are refused; with
 //     `remarks` also what is skipped and rewritten.
@@ -15,7 +15,6 @@
 #include <sstream>
 #include <string>
 
-#include "tabular/encoding.h"
 #include "tabular/moment.h"
 #include "tabular/names.h"
 #include "tabular/number.h"
@@ -90,17 +89,18 @@ std::string DescribeSource(const Source& source) {
     if (layout.has_names) out += fmt::format(", names in line {}", layout.first_line);
   }
   out += '\n';
-  if (!source.doubt().empty()) out += source.doubt() + "\n";
   return out;
 }
 
 std::string Import(const datadriven::Command& command) {
   SourceOptions options;
   options.encoding = command.Arg("encoding", "");
-  if (command.Has("separator")) options.separator = command.Arg("separator")[0];
+  if (command.Has("separator")) options.separator = ParseSeparator(command.Arg("separator"));
   if (command.Has("header")) options.has_names = command.Arg("header") == "on";
   options.header_line = std::stoi(command.Arg("header_line", "0"));
-  options.may_ask = !command.Flag("skip_errors");
+  if (command.Has("quotes")) options.quotes = command.Arg("quotes") == "on";
+  Margins margins;
+  if (command.Has("units")) margins.has_units = command.Arg("units") == "on";
   options.verbatim = command.Flag("verbatim");
   options.member = command.Arg("member", "");
   const bool remarks = command.Flag("remarks");
@@ -112,13 +112,12 @@ std::string Import(const datadriven::Command& command) {
   if (!error.empty()) return "error: " + error + "\n";
   if (source.question().has_value()) return "? " + DescribeQuestion(*source.question()) + "\n";
   std::string out = DescribeSource(source);
-  std::optional<bool> has_total;
   if (command.Has("total")) {
     // As somebody does who is asked.
-    LookAtRows(&source, has_total, [](size_t) {});
-    has_total = command.Arg("total") == "on";
+    LookAtRows(&source, margins, [](size_t) {});
+    margins.has_total = command.Arg("total") == "on";
   }
-  const Survey survey = LookAtRows(&source, has_total, [](size_t) {});
+  const Survey survey = LookAtRows(&source, margins, [](size_t) {});
   if (!survey.error.empty()) return out + "error: " + survey.error + "\n";
   if (survey.units_line != 0) out += fmt::format("units in line {}\n", survey.units_line);
   if (survey.question.has_value()) return out + "? " + DescribeQuestion(*survey.question) + "\n";
@@ -180,9 +179,11 @@ class TabularRunner : public datadriven::Runner {
 
 STENO_REGISTER_DATA_TESTS(Tabular, "testdata", TabularRunner);
 
-TEST(GuessEncoding, SignsDoNotRuleOutWindows1252) {
-  for (const char* line : {"2013,\xa0Meteor,7", "don\x92t,1", "20\xb0,5 \x80"}) {
-    EXPECT_EQ(GuessEncoding(line).readings.at(0).encoding, "windows-1252") << line;
+TEST(Source, NamesTheFirstLineThatIsNotUtf8) {
+  for (const char* bytes : {"a\nb\n\xe9\n", "a\r\nb\r\n\xe9", "a\rb\r\xe9\r"}) {
+    Source source;
+    EXPECT_TRUE(source.Open(bytes, {}).starts_with("line 3 is not UTF-8 text: byte 0xe9")) << bytes;
+    EXPECT_TRUE(source.needs_flag());
   }
 }
 

@@ -517,5 +517,4 @@ CREATE TABLE t (
   a text,
   PRIMARY KEY (id)
 );
-1	x
-line 1: member "a" is repeated; only its last value is loaded
+line 1: member "a" is repeated

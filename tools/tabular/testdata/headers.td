@@ -155,23 +155,13 @@ CREATE TABLE t (
 Ann	a	b	31	x
 Bob	c	d	45	y
 
-# Nothing tells these from the names of groups of columns, so the flag is named.
+# Nothing tells these from the names of groups of columns, so it is a question.
 import remarks
 Name,,,City,
 Ann,a,b,Ulm,x
 Bob,c,d,Bonn,y
 ----
-UTF-8, ',', names in line 2
-CREATE TABLE t (
-  ann text,
-  a text,
-  b text,
-  ulm text,
-  x text
-);
-Bob	c	d	Bonn	y
-line 1 may be the header instead of line 2; --header-line=1 reads it so
-line 1 is skipped as a title: "Name,,,City,"
+? line 1: "Name,,,City," can be read in 2 ways: the names of the columns (--header-line=1) or a title above the names (--header-line=2)
 
 import header_line=1
 Name,,,City,
@@ -223,7 +213,7 @@ CREATE TABLE t (
 52	64
 60	91
 
-# With --skip-errors nothing is asked, and the row is set aside.
+# Also with --skip-errors.
 import skip_errors
 age,50
 31,70
@@ -231,16 +221,7 @@ age,50
 52,64
 60,91
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 bigint,
-  column_2 bigint
-);
-line 1: column "column_1": "age" is no bigint
-31	70
-45	82
-52	64
-60	91
+? line 1: "age,50" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 # Files without a header stay so: numbers that count up, a house number, years among years.
 import remarks
@@ -261,14 +242,7 @@ import remarks
 12A,Main
 14,High
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text
-);
-12A	Main
-14	High
-line 1 is read as data, but may be a header; --header=on reads it so
+? line 1: "12A,Main" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 Ann,1990,1991
@@ -307,15 +281,7 @@ Rent,$1200.00
 Food,310.50
 Gas,82.25
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text
-);
-Rent	$1200.00
-Food	310.50
-Gas	82.25
-line 1 is read as data, but may be a header; --header=on reads it so
+? line 1: "Rent,$1200.00" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 # The first postcode begins with a zero.
 import
@@ -323,17 +289,7 @@ Ann,Lee,02134,,
 Bob,Ray,10001,x,y
 Cy,Fox,94105,z,w
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text,
-  column_3 text,
-  column_4 text,
-  column_5 text
-);
-Ann	Lee	02134	\N	\N
-Bob	Ray	10001	x	y
-Cy	Fox	94105	z	w
+? line 1: "Ann,Lee,02134,," can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 # Names with a number, above values with another unit.
 import
@@ -452,7 +408,7 @@ CREATE TABLE t (
 Ohio	11536504
 Utah	2763885
 
-# Version numbers are text in any case, so a word among them is no reason to ask.
+# Version numbers are text in any case, but a word above them may be a name.
 import
 latest,120
 1.2.10,45
@@ -460,16 +416,7 @@ latest,120
 1.3.10,22
 1.3.12,9
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 bigint
-);
-latest	120
-1.2.10	45
-1.2.11	30
-1.3.10	22
-1.3.12	9
+? line 1: "latest,120" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 # A number with a currency sign or a leading zero leaves the decision to the other columns.
 import remarks
@@ -522,86 +469,40 @@ CREATE TABLE t (
 Rent	$1200	12
 Food	310	4
 
-# If they do not decide, the row is data, and a remark names the flag.
+# If they do not decide, it is a question.
 import remarks
 item,$100
 Tea,5
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text
-);
-item	$100
-Tea	5
-line 1 is read as data, but may be a header; --header=on reads it so
+? line 1: "item,$100" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 Rent,1200€
 Food,310
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text
-);
-Rent	1200€
-Food	310
-line 1 is read as data, but may be a header; --header=on reads it so
+? line 1: "Rent,1200€" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 region,01,03,,
 North,5,7,a,b
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text,
-  column_3 text,
-  column_4 text,
-  column_5 text
-);
-region	01	03	\N	\N
-North	5	7	a	b
-line 1 is read as data, but may be a header; --header=on reads it so
+? line 1: "region,01,03,," can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 Prices,,,
 item,$100,$200,$500
 Tea,5,6,7
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 text,
-  column_3 text,
-  column_4 text
-);
-Prices	\N	\N	\N
-item	$100	$200	$500
-Tea	5	6	7
-line 2 is read as data, but may be a header; --header-line=2 reads it so
+? line 2: "item,$100,$200,$500" can be read in 2 ways: the names of the columns (--header-line=2) or a row of data (--header=off)
 
-# Above such a row, a line with missing names may be the header, and a remark says so.
+# Above such a row, a line with missing names may be the header.
 import remarks
 name,,zip,,
 Ann,Lee,02134,Ulm,x
 Bob,Ray,10001,Bonn,y
 Cy,Fox,94105,Kiel,z
 ----
-UTF-8, ',', names in line 2
-CREATE TABLE t (
-  ann text,
-  lee text,
-  _02134 bigint,
-  ulm text,
-  x text
-);
-Bob	Ray	10001	Bonn	y
-Cy	Fox	94105	Kiel	z
-line 1 may be the header instead of line 2; --header-line=1 reads it so
-line 2 is read as the header, but may be data; --header=off reads it so
-line 1 is skipped as a title: "name,,zip,,"
+? line 1: "name,,zip,," can be read in 2 ways: the names of the columns (--header-line=1) or a title above the names (--header-line=2)
 
 # A row of text is data if it has an identifier like those below it.
 import remarks
@@ -617,7 +518,6 @@ CREATE TABLE t (
 Ann	01994
 Bob	10001
 Cy	02139
-line 1 is read as data, but may be a header; --header=on reads it so
 
 import remarks
 ann@example.com
@@ -629,7 +529,6 @@ CREATE TABLE t (
 );
 ann@example.com
 bob@example.com
-line 1 is read as data, but may be a header; --header=on reads it so
 
 import remarks
 Ann,TRUE
@@ -642,7 +541,6 @@ CREATE TABLE t (
 );
 Ann	TRUE
 Bob	false
-line 1 is read as data, but may be a header; --header=on reads it so
 line 1, column "column_2": "TRUE" is stored as "true"; --text=column_2 keeps it
 
 import remarks header=on
@@ -668,71 +566,37 @@ CREATE TABLE t (
 );
 cy@example.com	bob@example.com
 
-# If the field could also be a name, the row stays the header, and a remark names the flag.
+# If the field could also be a name, it is a question.
 import remarks
 Ann,02134
 Bob,10001
 ----
-UTF-8, ',', names in line 1
-CREATE TABLE t (
-  ann text,
-  _02134 bigint
-);
-Bob	10001
-line 1 is read as the header, but may be data; --header=off reads it so
+? line 1: "Ann,02134" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 stop,0600,0700
 Park,0612,0712
 ----
-UTF-8, ',', names in line 1
-CREATE TABLE t (
-  stop text,
-  _0600 text,
-  _0700 text
-);
-Park	0612	0712
-line 1 is read as the header, but may be data; --header=off reads it so
+? line 1: "stop,0600,0700" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 Ann,(617) 555-0100
 Bob,(212) 555-0199
 ----
-UTF-8, ',', names in line 1
-CREATE TABLE t (
-  ann text,
-  _617_555_0100 text
-);
-Bob	(212) 555-0199
-line 1 is read as the header, but may be data; --header=off reads it so
+? line 1: "Ann,(617) 555-0100" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 import remarks
 Ann,https://example.com/ann
 Bob,https://example.com/bob
 ----
-UTF-8, ',', names in line 1
-CREATE TABLE t (
-  ann text,
-  https_example_com_ann text
-);
-Bob	https://example.com/bob
-line 1 is read as the header, but may be data; --header=off reads it so
+? line 1: "Ann,https://example.com/ann" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
-# Numbered columns above fractions get a remark too.
+# Numbered columns above fractions are a question too.
 import remarks
 team,0,1,2
 red,0.5,0.25,0.75
 ----
-UTF-8, ','
-CREATE TABLE t (
-  column_1 text,
-  column_2 numeric,
-  column_3 numeric,
-  column_4 numeric
-);
-team	0	1	2
-red	0.5	0.25	0.75
-line 1 is read as data, but may be a header; --header=on reads it so
+? line 1: "team,0,1,2" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)
 
 # Words that recur in their columns are values.
 import remarks
@@ -748,7 +612,6 @@ CREATE TABLE t (
 north	red
 south	red
 north	blue
-line 1 is read as data, but may be a header; --header=on reads it so
 
 # One code like those below it could also be a name.
 import remarks
@@ -759,14 +622,4 @@ Elm,E103
 Fir,F104
 Oak,O105
 ----
-UTF-8, ',', names in line 1
-CREATE TABLE t (
-  ash text,
-  a100 text
-);
-Birch	B101
-Cedar	C102
-Elm	E103
-Fir	F104
-Oak	O105
-line 1 is read as the header, but may be data; --header=off reads it so
+? line 1: "Ash,A100" can be read in 2 ways: the names of the columns (--header=on) or a row of data (--header=off)

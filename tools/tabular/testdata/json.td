@@ -31,6 +31,11 @@ CREATE TABLE t (
 
 # A table inside of an answer.
 import
+{"page": 1, "rows": [{"a": 1}]}
+----
+error: --member=rows loads that array, and skips page; to load the object as one row, enclose it in []
+
+import member=rows
 {"page": 1, "rows": [{"a": 1}, {"a": 2}]}
 ----
 UTF-8, JSON

@@ -16,13 +16,12 @@ CREATE TABLE t (
 2	Grace	2024-02-01	250.5
 
 # What Excel writes in Germany: semicolons, decimal commas, days first, CRLF, Windows-1252.
-import as=windows-1252 crlf
+import as=windows-1252 crlf encoding=windows-1252
 Nr;Name;Betrag;Datum
 1;Jürgen Müller;1.234,50;31.01.2024
 2;Zoë Groß;7,00;01.02.2024
 ----
 windows-1252, ';', names in line 1
-read as windows-1252, so that line 2 is "1;Jürgen Müller;1.234,50;31.01.2024"
 CREATE TABLE t (
   nr bigint,
   name text,
@@ -188,15 +187,22 @@ Ann	\N	Ulm	\N
 Bob	Smith	Rome	x
 Eve	Miller	Oslo	y
 
-import remarks
+import
 name  size
 bolt  1.50
 nut   0.25
 ----
-UTF-8, ',', names in line 1
-CREATE TABLE t (
-  name_size text
-);
-bolt  1.50
-nut   0.25
-each line is read as one value, but blanks may separate columns; --separator=' ' splits at each blank, so shorten runs of them first
+? line 1: "name  size" can be read in 2 ways: one field (--separator=comma) or split at each blank (--separator=space)
+
+import
+1,5
+2,25
+----
+? line 1: "1,5" can be read in 2 ways: several fields (--separator=comma) or one number (--separator=semicolon)
+
+import
+a,b;c
+d,e;f
+g, h; i
+----
+? line 1: "a,b;c" can be read in 2 ways: split at "," (--separator=comma) or split at ";" (--separator=semicolon)

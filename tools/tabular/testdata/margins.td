@@ -1,5 +1,5 @@
 # Rows that are no data. Units below the names, as instruments and statistics have them.
-import
+import units=on
 time,mass,price
 ,(kg),EUR
 2024-01-31,12,1.50
@@ -108,7 +108,7 @@ CREATE TABLE t (
 3	30
 
 # Both.
-import total=on
+import total=on units=on
 city,rain
 ,mm
 Oslo,1.5
@@ -126,7 +126,7 @@ Oslo	1.5
 Rome	2.5
 
 # Dashes where a column has no unit, or all have none.
-import
+import units=on
 city,rain,days
 -,mm,-
 Oslo,1.5,3
@@ -157,3 +157,13 @@ CREATE TABLE t (
 );
 Oslo	1.5
 Rome	2.5
+
+# A word above numbers may be a value.
+import
+size
+XL
+38
+40
+----
+UTF-8, ',', names in line 1
+? line 2: "XL" can be read in 2 ways: the units of the columns (--units=on) or a row of data (--units=off)

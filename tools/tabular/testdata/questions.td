@@ -57,20 +57,12 @@ CREATE TABLE t (
 a	1234
 b	5678
 
-# An old code page is known by the letters that it gives.
-import as=windows-1251
-имя,город
-Иван,Москва
-Ольга,Киев
+# An old code page must be named.
+import as=windows-1250
+id,city
+1,Plzeň
 ----
-windows-1251, ',', names in line 1
-read as windows-1251, so that line 1 is "имя,город"
-CREATE TABLE t (
-  "имя" text,
-  "город" text
-);
-Иван	Москва
-Ольга	Киев
+error: line 2 is not UTF-8 text: byte 0xf2; name the encoding, such as --encoding=windows-1252, windows-1250 or UTF-16LE
 
 import as=windows-1251 encoding=windows-1251
 имя,город
@@ -90,3 +82,27 @@ a,b
 1,2
 ----
 error: the encoding "klingon" is not known
+
+# Numbers of JSON do not tell how to read its strings.
+import
+[{"kg": "1,250"}, {"kg": 3}]
+----
+UTF-8, JSON
+? line 1, column "kg": "1,250" can be read in 2 ways: 1250 (--decimal=point) or 1.250 (--decimal=comma)
+
+# Lists among integers are not numbers, and prove nothing about other columns.
+import
+country,code,area
+A,2,40765
+B,"2,2","91,267"
+C,7,12
+----
+UTF-8, ',', names in line 1
+CREATE TABLE t (
+  country text,
+  code text,
+  area text
+);
+A	2	40765
+B	2,2	91,267
+C	7	12

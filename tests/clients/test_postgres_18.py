@@ -11,7 +11,7 @@ import psycopg2
 
 import test_dump
 from clients import VERSION, c, node, steno_only
-from harness import logic_servers
+from harness import logic_servers, replication
 from harness.prerequisites import requires
 
 NEW_SCHEMA = """
@@ -397,6 +397,7 @@ class ToolsTest(unittest.TestCase):
     def test_migration_takes_the_version(self) -> None:
         ours = self.database("migrated")
         self.migrate(self.source, ours)
+        self.addCleanup(replication.unseal, self.source)
         self.migrate(self.source, ours, "--cutover")
         question = f"{SHOW}; TABLE event; TABLE tags; SELECT * FROM customer ORDER BY id"
         self.assertEqual(psql(self.source, question), psql(ours, question))

@@ -101,6 +101,7 @@ class CronPostgresTest(unittest.TestCase):
             return done.stdout
         self.assertIn("the jobs of pg_cron are not copied", migrate())
         migrate("--cutover")
+        cron.psql(self.postgres, "BEGIN READ WRITE", "ALTER DATABASE defaultdb RESET ALL", "COMMIT")
         self.assertEqual(cron.psql(self.steno, JOBS), "")
         cron.psql(self.steno, dump(self.postgres, "--data-only", "--table=cron.job"))
         for url in (self.steno, self.postgres):

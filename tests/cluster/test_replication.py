@@ -931,6 +931,8 @@ class ReplicationTest(unittest.TestCase):
             ALTER ROLE root IN DATABASE {self.name} SET {setting} = 'read committed'""")
         self.migrate(0)
         self.migrate(0, "--cutover")
+        self.assertEqual([("read committed",)], r.rows(self.steno, f"SHOW {setting}"))
+        r.rows(self.steno, f"ALTER ROLE root IN DATABASE {self.name} RESET ALL")
         self.assertEqual([("repeatable read",)], r.rows(self.steno, f"SHOW {setting}"))
 
     def test_migrate_check_finds_an_unreadable_sequence(self) -> None:
@@ -1113,7 +1115,7 @@ class ReplicationTest(unittest.TestCase):
     def test_migrate_lists_the_tables_of_extensions(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE member (id int);"
                         "ALTER EXTENSION plpgsql ADD TABLE member")
-        self.assertIn("table public.member of extension plpgsql", self.migrate(0, "--check"))
+        self.assertIn("table public.member of extension plpgsql", self.migrate(1, "--check"))
 
     def test_migrate_lists_equal_roles_together(self) -> None:
         self.both("CREATE ROLE twin_a; CREATE ROLE twin_b; CREATE ROLE unlike")
@@ -1232,8 +1234,8 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.pg, "DROP TABLE log")
         [(database,)] = r.rows(self.pg, "SELECT current_database()")
         r.rows(self.pg, f"ALTER DATABASE {database} SET work_mem = '8MB'")
-        self.assertIn("work_mem=8MB", self.migrate(0, "--check", "--skip-unsupported"))
         self.migrate(0, "--skip-unsupported")
+        self.assertEqual([("8MB",)], r.rows(self.steno, "SHOW work_mem"))
         r.rows(self.pg, "CREATE TABLE late (id int PRIMARY KEY)")
         self.assertIn("public.late: DIFFERS", self.migrate(1, "--cutover", "--skip-unsupported"))
         r.rows(self.pg, "DROP TABLE late")

@@ -6,6 +6,7 @@ import threading
 import unittest
 
 import psycopg2
+import psycopg2.errors
 
 from harness import cluster as c
 from harness import replication as r
@@ -105,6 +106,46 @@ class FallBackTest(MigrationTest):
         self.check_there_and_back()
         self.assertIn("there is no fall-back", self.migrate(1, "--switch-back"))
 
+    def assert_sealed(self, url: str) -> None:
+        for sql in ("INSERT INTO log VALUES ('lost')", "CREATE TABLE lost ()",
+                    "BEGIN READ WRITE; DELETE FROM t; COMMIT", "BEGIN READ WRITE; TRUNCATE log; COMMIT"):
+            with self.subTest(sql), self.assertRaises(psycopg2.errors.ReadOnlySqlTransaction):
+                r.rows(url, sql)
+
+    def test_only_one_end_takes_writes(self) -> None:
+        self.migrate(0)
+        for left, flags in ((self.pg, ["--cutover", "--fall-back"]), (self.steno, ["--switch-back"])):
+            forgotten = self.hold(left, "COMMIT")
+            self.migrate(0, *flags)
+            self.assert_sealed(left)
+            with self.assertRaises(psycopg2.Error):
+                forgotten.cursor().execute("SELECT lo_put(70001, 0, 'lost')")
+        r.rows(self.pg, "INSERT INTO log VALUES ('back')")
+
+    def test_settings_are_copied(self) -> None:
+        r.rows(self.pg, f"""CREATE ROLE tenant LOGIN; ALTER ROLE tenant SET search_path = "A b", public;
+            ALTER ROLE tenant IN DATABASE {self.name} SET app.tenant = 'it''s'""")
+        self.addCleanup(r.rows, self.postgres.url, "DROP ROLE tenant")
+        self.addCleanup(r.rows, self.postgres.url, "SELECT pg_reload_conf()")
+        self.addCleanup(r.rows, self.postgres.url, "ALTER SYSTEM RESET TimeZone")
+        r.rows(self.pg, "ALTER SYSTEM SET TimeZone = 'Asia/Tokyo'")
+        r.rows(self.pg, "SELECT pg_reload_conf()")
+        self.migrate(0)
+        self.migrate(0, "--cutover")
+        session = self.hold(self.steno.replace("root@", "tenant@"), "SELECT").cursor()
+        session.execute("SELECT current_setting('search_path'), current_setting('app.tenant'), "
+                        "current_setting('TimeZone')")
+        self.assertEqual(('"A b", public', "it's", "Asia/Tokyo"), session.fetchone())
+
+    def test_another_collation_needs_a_flag(self) -> None:
+        for name, locale, text in (("english", "LOCALE_PROVIDER icu ICU_LOCALE 'en-US'", "collation en-US"),
+                                   ("ascii", "LOCALE 'C'", "classes of locale C")):
+            r.rows(self.postgres.url, f"CREATE DATABASE {name} TEMPLATE template0 {locale}")
+            self.pg = f"{self.pg.rpartition('/')[0]}/{name}"
+            r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+            self.assertRegex(self.migrate(1), f"(?s){text}.*--ignore-locale")
+            self.migrate(0, "--check", "--ignore-locale")
+
     def test_event_trigger_that_cannot_be_turned_off(self) -> None:
         r.rows(self.pg, DDL_LOG + "; ALTER EVENT TRIGGER log_ddl ENABLE ALWAYS")
         self.migrate(0)
@@ -122,15 +163,16 @@ class FallBackTest(MigrationTest):
         self.migrate(0, "--cutover", "--fall-back")
         (name,), = r.rows(self.steno, "SELECT pubname FROM pg_publication")
         # Holds the switch back at its last step but one.
-        busy = self.hold(self.pg, f"COMMENT ON SUBSCRIPTION {name} IS 'held'")
+        busy = self.hold(self.pg, f"SET TRANSACTION READ WRITE; COMMENT ON SUBSCRIPTION {name} IS 'held'")
         run = self.start("--switch-back")
         self.wait_for_waiter(self.pg)
         run.kill()
         busy.rollback()
         c.wait_until(lambda: not r.rows(self.pg, LEFTOVERS), r.WAIT_S, "the end of the subscription")
-        r.rows(self.steno, "INSERT INTO log VALUES ('late')")
+        self.assert_sealed(self.steno)
+        r.despite_seal(self.steno, "INSERT INTO log VALUES ('late')")
         self.assertIn("public.log: DIFFERS", self.migrate(1, "--switch-back"))
-        r.rows(self.pg, "INSERT INTO log VALUES ('late')")
+        r.despite_seal(self.pg, "INSERT INTO log VALUES ('late')")
         self.migrate(0, "--switch-back")
 
     def test_views_are_refreshed_with_the_settings_of_the_source(self) -> None:
@@ -146,7 +188,7 @@ class FallBackTest(MigrationTest):
     def test_read_only_source_follows(self) -> None:
         for setting in ("quote_all_identifiers = on", "standard_conforming_strings = off"):
             r.rows(self.pg, f"ALTER DATABASE {self.name} SET {setting}")
-        self.migrate(0)
+        self.migrate(0, "--skip-unsupported")
         r.rows(self.pg, f"ALTER DATABASE {self.name} SET default_transaction_read_only = on")
         self.migrate(0, "--cutover", "--fall-back")
         r.rows(self.steno, "TRUNCATE log; INSERT INTO t (v) VALUES ('c')")
@@ -161,7 +203,7 @@ class FallBackTest(MigrationTest):
             CREATE TRIGGER again AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION keep();
             ALTER TABLE t ENABLE ALWAYS TRIGGER again""")
         r.rows(self.pg, f"ALTER DATABASE {self.name} SET array_nulls = off")
-        self.migrate(0)
+        self.migrate(0, "--skip-unsupported")
         nowhere = f"--fall-back-url={self.steno}_missing"
         for step in ("--check", "--cutover"):
             report = self.migrate(1, step, "--fall-back", nowhere)
@@ -200,7 +242,7 @@ class FallBackTest(MigrationTest):
             ALTER EVENT TRIGGER fail ENABLE ALWAYS""")
         cutover = ("--cutover", "--fall-back", "--accept-schema-changes")
         self.assertIn("held", self.migrate(1, *cutover))
-        r.rows(self.pg, "DROP FUNCTION fail CASCADE")
+        r.despite_seal(self.pg, "DROP FUNCTION fail CASCADE")
         r.rows(self.steno, "INSERT INTO t (v) VALUES ('c'); SELECT lo_from_bytea(70003, 'new')")
         r.wait_until_equal(self.steno, self.pg, "t")
         self.assertIn("large object 70003", self.migrate(1, *cutover))
@@ -226,14 +268,14 @@ class FallBackTest(MigrationTest):
         self.migrate(0, "--cutover", "--fall-back")
         r.rows(self.steno, "CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1)")
         self.assertIn("public.late: DIFFERS: only Steno has it", self.migrate(1, "--switch-back"))
-        r.rows(self.pg, "CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1);"
-                        "SELECT lo_create(70009)")
+        r.despite_seal(self.pg, "CREATE TABLE late (id int PRIMARY KEY); INSERT INTO late VALUES (1);"
+                                "SELECT lo_create(70009)")
         self.assertIn("has changed since the cutover", self.migrate(1, "--switch-back"))
         accept = ("--switch-back", "--accept-schema-changes")
         self.assertIn("its object 70009 is not Steno's", self.migrate(1, *accept))
-        r.rows(self.pg, "SELECT lo_unlink(70009)")
+        r.despite_seal(self.pg, "SELECT lo_unlink(70009)")
 
-        busy = self.hold(self.pg, "ALTER SEQUENCE t_id_seq RENAME TO held")
+        busy = self.hold(self.pg, "SET TRANSACTION READ WRITE; ALTER SEQUENCE t_id_seq RENAME TO held")
         run = self.start(*accept)
         self.wait_for_waiter(self.pg)
         writer = threading.Thread(target=r.rows, args=(self.steno, "INSERT INTO log VALUES ('late')"))

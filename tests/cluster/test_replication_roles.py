@@ -267,7 +267,7 @@ class SubscriptionRolesTest(unittest.TestCase):
             """While the command waits for the source's `a`, a view takes the name of Steno's `b`."""
             holder = psycopg2.connect(self.source)
             self.addCleanup(holder.close)
-            holder.cursor().execute("ALTER SEQUENCE a RENAME TO held")
+            holder.cursor().execute("SET TRANSACTION READ WRITE; ALTER SEQUENCE a RENAME TO held")
             run = self.migrate(*flags)
             c.wait_until(lambda: r.rows(self.source, "SELECT 1 FROM pg_locks WHERE NOT granted"), r.WAIT_S,
                          "the command waits for the sequence")
@@ -275,7 +275,7 @@ class SubscriptionRolesTest(unittest.TestCase):
                                 "CREATE VIEW b AS SELECT 666 AS last_value, true AS is_called")
             holder.rollback()
             self.assertIn("Sequences set: 2", run.communicate(timeout=r.WAIT_S)[0])
-            r.rows(self.target, "DROP VIEW b; ALTER SEQUENCE away RENAME TO b")
+            r.despite_seal(self.target, "DROP VIEW b; ALTER SEQUENCE away RENAME TO b")
         run_with_swap("--cutover", "--fall-back")
         self.assertEqual([(5,)], r.rows(self.target, "SELECT last_value FROM b"))
         r.rows(self.target, "SELECT setval('b', 9, false)")

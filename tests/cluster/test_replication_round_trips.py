@@ -157,13 +157,15 @@ class RoundTrip(contextlib.ExitStack):
     def dump_through_postgres(self, url: str) -> list[str]:
         """The two systems print some definitions differently, so PostgreSQL prints both."""
         self.databases += 1
-        scratch = r.new_database(self.postgres.url, f"scratch{self.databases}")
+        unsealed = self.postgres.url.rpartition("/")[0] + "/postgres"
+        scratch = r.new_database(unsealed, f"scratch{self.databases}")
         # The generator's PostgreSQL has its extensions in pg_catalog.
         # Without row security, REFRESH fails for a view whose owner is subject to a policy.
         dump = self.client("pg_dump", "--no-subscriptions", "--enable-row-security", url)
         self.load(scratch, re.sub(r"\bpublic\.(citext|gin_trgm_ops)\b", r"pg_catalog.\1", dump))
         for name, in r.rows(scratch, FALL_BACKS):
             r.rows(scratch, f"DROP PUBLICATION {name}")
+        r.unseal(scratch)
         r.rows(scratch, AS_PLAIN_CALLS)
         if self.version >= 17:
             r.rows(scratch, WITHOUT_MAINTAIN)
@@ -214,6 +216,7 @@ class RoundTrip(contextlib.ExitStack):
         assert not r.rows(self.node.url, SLOTS) + r.rows(self.postgres.url, "TABLE pg_subscription")
         assert not r.rows(self.node.url, FALL_BACKS)
         self.assert_ends_equal("switch back")
+        r.unseal(self.node.url)
 
     def subscribe(self) -> None:
         source, target = self.node.url, r.new_database(self.node.url, "subscriber")

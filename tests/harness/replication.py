@@ -64,8 +64,8 @@ class Postgres(logic_servers.PostgresServer):
         self._run("pg_ctl", "-D", self._data, "-l", self._directory / "log", "-w", "start")
 
 
-def rows(url: str, sql: str) -> list[tuple[typing.Any, ...]]:
-    connection = psycopg2.connect(url, options="-c TimeZone=UTC")
+def rows(url: str, sql: str, options: str = "") -> list[tuple[typing.Any, ...]]:
+    connection = psycopg2.connect(url, options=f"-c TimeZone=UTC {options}")
     try:
         connection.autocommit = True
         cursor = connection.cursor()
@@ -73,6 +73,17 @@ def rows(url: str, sql: str) -> list[tuple[typing.Any, ...]]:
         return cursor.fetchall() if cursor.description else []
     finally:
         connection.close()
+
+
+def despite_seal(url: str, sql: str) -> list[tuple[typing.Any, ...]]:
+    """Writes to a database that steno migrate has sealed."""
+    return rows(url, sql, "-c default_transaction_read_only=off -c steno_migrate.allow_writes=on")
+
+
+def unseal(url: str) -> None:
+    (name,), = rows(url, "SELECT quote_ident(current_database())")
+    despite_seal(url, "DROP SCHEMA IF EXISTS steno_migrate_seal CASCADE;"
+                      f"ALTER DATABASE {name} RESET default_transaction_read_only")
 
 
 def new_database(url: str, name: str, tablespace: str = "") -> str:

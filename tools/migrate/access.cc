@@ -10,6 +10,7 @@
 
 #include "base/status_macros.h"
 #include "migrate/publication.h"
+#include "migrate/seal.h"
 
 namespace steno::migrate {
 namespace {
@@ -85,7 +86,8 @@ constexpr char kDatabaseSettings[] = R"(
     SELECT 'the connection limit of the database is ' || datconnlimit FROM d
     UNION ALL SELECT format('the database sets %s%s', setting,
                             CASE WHEN setrole <> 0 THEN ' for role ' || setrole::regrole::text END)
-      FROM d JOIN pg_db_role_setting ON setdatabase = d.oid, unnest(setconfig) setting)";
+      FROM d JOIN pg_db_role_setting ON setdatabase IN (0, d.oid), unnest(setconfig) setting
+     WHERE setrole <> 0 OR setting NOT LIKE 'default_transaction_read_only=%')";
 
 // An object, and one thing that is allowed on it. It runs at both ends. Each object has a row.
 constexpr char kAllowed[] = R"(
@@ -284,7 +286,7 @@ absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source
   return lines;
 }
 
-// Without the database's settings, which the report asks the user to set.
+// Without the database's settings, which the user may adjust.
 absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
   ASSIGN_OR_RETURN(std::vector<std::string> lines, target.Column(kStructure));
   ASSIGN_OR_RETURN(const auto details, target.Column(kStructureDetails));
@@ -294,6 +296,7 @@ absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
   ASSIGN_OR_RETURN(const Rows allowed, target.Select(kAllowed));
   lines.reserve(lines.size() + allowed.size());
   for (const auto& row : allowed) lines.push_back(row[0] + " " + row[1]);
+  OmitSeal(&lines);
   return lines;
 }
 

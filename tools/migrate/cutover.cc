@@ -10,6 +10,8 @@
 #include "migrate/compare_table.h"
 #include "migrate/large_objects.h"
 #include "migrate/schema_report.h"
+#include "migrate/seal.h"
+#include "migrate/settings.h"
 #include "migrate/source_checks.h"
 
 namespace steno::migrate {
@@ -21,11 +23,13 @@ absl::Status RecheckSource(const MigrateOptions& options, Database& source, Data
   PrintFindings("These may have kept changes from reaching Steno:", problems);
   ASSIGN_OR_RETURN(const auto effects, FindSideEffects(source));
   PrintFindings("Warnings:", effects);
-  ASSIGN_OR_RETURN(auto omitted, FindDatabaseSettings(source));
+  ASSIGN_OR_RETURN(auto omitted, FindOmissions(source));
   ASSIGN_OR_RETURN(const auto roles, FindMissingRoles(source, target));
   omitted.insert(omitted.end(), roles.begin(), roles.end());
   PrintFindings("These are not copied:", omitted);
-  ASSIGN_OR_RETURN(const auto access, FindAccessProblems(source, options.from));
+  ASSIGN_OR_RETURN(auto access, FindAccessProblems(source, options.from));
+  ASSIGN_OR_RETURN(const auto unsealable, FindSealProblems(source));
+  access.insert(access.end(), unsealable.begin(), unsealable.end());
   PrintFindings("The source needs these changes:", access);
   if (access.empty()) return absl::OkStatus();
   return absl::FailedPreconditionError("the source is not ready for the cutover");
@@ -135,11 +139,6 @@ absl::Status Cutover::SyncLargeObjects(const LargeObjects& there) {
 absl::StatusOr<bool> Cutover::CompareSchemas(const std::vector<std::string>& statements) {
   ASSIGN_OR_RETURN(const auto here, DescribeTarget(target_));
   ASSIGN_OR_RETURN(auto there, DescribeSourceDatabase(source_));
-  // This setting is a common way to stop the application's writes.
-  std::erase_if(there, [this](const std::string& line) {
-    return line.starts_with("the database sets default_transaction_read_only=") &&
-           !publication_.state().schema.contains(FingerprintOf(line));
-  });
   there.insert(there.end(), statements.begin(), statements.end());
   const bool same_source =
       IsUnchanged("The source's", "the copy", publication_.state().schema, there);
@@ -176,11 +175,23 @@ absl::Status Cutover::Run() {
   ASSIGN_OR_RETURN(large_objects_, ListLargeObjects(source_));
   RETURN_IF_ERROR(SyncLargeObjects(large_objects_));
   RETURN_IF_ERROR(AddDeferred(statements));
-  RETURN_IF_ERROR(CopySequences(source_, target_, /*only_forward=*/!is_following_));
+  ASSIGN_OR_RETURN(sequences_, PairSequences(source_, target_));
+  RETURN_IF_ERROR(CopySequences(source_, target_, sequences_, /*only_forward=*/!is_following_));
+  fmt::print("Sequences set: {}.\n", sequences_.size());
   ASSIGN_OR_RETURN(const Rows settings, ReadClientSettings(source_, options_.from));
-  RETURN_IF_ERROR(RefreshViews(source_, target_, settings));
-  RETURN_IF_ERROR(CheckLargeObjectsUnchanged(large_objects_));
+  RETURN_IF_ERROR(RefreshViews(source_, target_, settings, options_.skip_unsupported));
   return CheckNoWriter();
+}
+
+absl::Status Cutover::SealSource() {
+  absl::Status status = block_.MakePermanent(source_);
+  if (status.ok()) status = CopySequences(source_, target_, sequences_, /*only_forward=*/true);
+  if (status.ok()) status = CheckLargeObjectsUnchanged(large_objects_);
+  if (status.ok()) return status;
+  return absl::Status(
+      status.code(),
+      std::string(status.message()) +
+          ". The source may already refuse writes: finish the cutover, or see docs/migrating.md");
 }
 
 }  // namespace steno::migrate

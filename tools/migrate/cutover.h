@@ -12,7 +12,8 @@
 
 namespace steno::migrate {
 
-// Repeats the checks that the start made of the source, and fails if the role cannot read all data.
+// Repeats the checks that the start made of the source, and fails if the role cannot read all data
+// or seal the source.
 // The other problems are only printed: if they have cost a change, the comparison finds that.
 absl::Status RecheckSource(const MigrateOptions& options, Database& source, Database& target);
 
@@ -35,6 +36,9 @@ class Cutover {
   absl::Status Run();
   // Fails if a session waits to write to the source.
   absl::Status CheckNoWriter();
+  // Makes the source refuse writes for good, and then looks for those that no lock could block.
+  // REQUIRES: Run has succeeded.
+  absl::Status SealSource();
   // Makes the comparison of the schemas that Run makes. It does not block writes.
   absl::Status CheckSchemas();
   // Returns what both ends have after Run.
@@ -58,6 +62,7 @@ class Cutover {
   const bool is_following_;
   WriteBlock block_;
   LargeObjects large_objects_;
+  std::vector<SequencePair> sequences_;
 };
 
 }  // namespace steno::migrate

@@ -134,7 +134,7 @@ absl::Status FallBack::Start() {
 
 void FallBack::PrintAdvice() const {
   fmt::print(
-      "The source now follows the rows of Steno's tables. Do not write to it.\n"
+      "The source now follows the rows of Steno's tables.\n"
       "  - Schema changes are not sent. Make them at both ends: add a column at the source first,\n"
       "    and drop one in Steno first. A new table or partition must be added to publication "
       "{0}.\n"

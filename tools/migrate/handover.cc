@@ -7,8 +7,10 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "migrate/event_triggers.h"
 #include "migrate/publication.h"
 #include "migrate/schema_report.h"
+#include "migrate/seal.h"
 
 namespace steno::migrate {
 namespace {
@@ -38,18 +40,84 @@ absl::Status RefreshInWorkingOrder(Database& database, const std::vector<std::st
   return absl::OkStatus();
 }
 
-struct Sequence {
-  std::string name;
-  std::string oid;
-};
+// Steno reads a sequence by its OID, so a rename cannot put a view in its place.
+absl::StatusOr<bool> ReadsSequencesByOid(Database& database) {
+  ASSIGN_OR_RETURN(const std::string steno, database.Value("SELECT version() LIKE '%Steno%'"));
+  return steno == "t";
+}
 
-struct SequencePair {
-  Sequence original;
-  Sequence copy;
-};
+// Returns a query for last_value and is_called.
+std::string StateQuery(const SequencePair::Sequence& sequence, bool by_oid) {
+  if (!by_oid) return "SELECT last_value, is_called FROM " + sequence.name;
+  return fmt::format(
+      "SELECT steno_sequence_value({0}::oid::regclass) AS last_value, "
+      "steno_sequence_is_called({0}::oid::regclass) AS is_called",
+      sequence.oid);
+}
 
-// Returns the sequence of `from` for each of `to` that has one, and prints those that are left
-// over. The owning column counts first, because the same DDL can choose other names at each end.
+// PostgreSQL reads a sequence's state only by its name, and its owner could give that name to a
+// view whose functions would then run as the migrating role. pg_dump has the same defence, which
+// servers from before August 2024 lack.
+absl::Status RefuseViews(Database& database, bool refuse) {
+  return database.Run(
+      fmt::format("SELECT set_config(name, {}, false) FROM pg_settings "
+                  "WHERE name = 'restrict_nonsystem_relation_kind'",
+                  refuse ? "'view, foreign-table'" : "''"));
+}
+
+}  // namespace
+
+absl::Status WriteBlock::Begin(const shell::ConnectionOptions& publisher,
+                               const std::string& publication) {
+  RETURN_IF_ERROR(session_.Open(publisher));
+  RETURN_IF_ERROR(SuspendEventTriggers(session_));
+  ASSIGN_OR_RETURN(
+      const std::string tables,
+      session_.Value(
+          "SELECT string_agg('ONLY ' || prrelid::regclass, ', ' ORDER BY prrelid) FROM "
+          "pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = '" +
+          publication + "'"));
+  return session_.Run(
+      "SET lock_timeout = '30s'; SET idle_in_transaction_session_timeout = 0; BEGIN; " +
+      (tables.empty() ? "" : "LOCK " + tables + " IN SHARE MODE"));
+}
+
+absl::StatusOr<std::optional<WriteBlock::Writer>> WriteBlock::FindWriter() {
+  // VACUUM waits for the locks too, but in another mode.
+  ASSIGN_OR_RETURN(
+      const Rows waiting,
+      session_.Select(
+          "SELECT pid, relation::regclass FROM pg_locks WHERE NOT granted AND mode <> "
+          "'ShareUpdateExclusiveLock' AND pg_backend_pid() = ANY(pg_blocking_pids(pid))"));
+  std::optional<Writer> writer;
+  if (!waiting.empty()) writer = Writer{waiting[0][0], waiting[0][1]};
+  return writer;
+}
+
+absl::Status WriteBlock::MakePermanent(Database& publisher) {
+  ASSIGN_OR_RETURN(const std::string spared, publisher.Value("SELECT pg_backend_pid()"));
+  RETURN_IF_ERROR(Seal(session_));
+  RETURN_IF_ERROR(session_.Run("COMMIT"));
+  return EndOtherSessions(session_, spared);
+}
+
+bool IsUnchanged(std::string_view whose, std::string_view since,
+                 const std::set<std::string>& recorded, const std::vector<std::string>& parts) {
+  std::set<std::string> gone = recorded;
+  std::vector<Finding> changes;
+  for (const std::string& part : parts) {
+    const std::string fingerprint = FingerprintOf(part);
+    gone.erase(fingerprint);
+    if (!recorded.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(part)});
+  }
+  if (!gone.empty()) {
+    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
+  }
+  PrintFindings(fmt::format("{} schema has changed since {}:", whose, since), changes);
+  return changes.empty();
+}
+
+// The owning column counts first, because the same DDL can choose other names at each end.
 absl::StatusOr<std::vector<SequencePair>> PairSequences(Database& from, Database& to) {
   // A name, the column that owns this sequence and no other, and the OID.
   constexpr char kSequences[] = R"(
@@ -80,77 +148,8 @@ absl::StatusOr<std::vector<SequencePair>> PairSequences(Database& from, Database
   return pairs;
 }
 
-// Steno reads a sequence by its OID, so a rename cannot put a view in its place.
-absl::StatusOr<bool> ReadsSequencesByOid(Database& database) {
-  ASSIGN_OR_RETURN(const std::string steno, database.Value("SELECT version() LIKE '%Steno%'"));
-  return steno == "t";
-}
-
-// Returns a query for last_value and is_called.
-std::string StateQuery(const Sequence& sequence, bool by_oid) {
-  if (!by_oid) return "SELECT last_value, is_called FROM " + sequence.name;
-  return fmt::format(
-      "SELECT steno_sequence_value({0}::oid::regclass) AS last_value, "
-      "steno_sequence_is_called({0}::oid::regclass) AS is_called",
-      sequence.oid);
-}
-
-// PostgreSQL reads a sequence's state only by its name, and its owner could give that name to a
-// view whose functions would then run as the migrating role. pg_dump has the same defence, which
-// servers from before August 2024 lack.
-absl::Status RefuseViews(Database& database, bool refuse) {
-  return database.Run(
-      fmt::format("SELECT set_config(name, {}, false) FROM pg_settings "
-                  "WHERE name = 'restrict_nonsystem_relation_kind'",
-                  refuse ? "'view, foreign-table'" : "reset_val"));
-}
-
-}  // namespace
-
-absl::Status WriteBlock::Begin(const shell::ConnectionOptions& publisher,
-                               const std::string& publication) {
-  RETURN_IF_ERROR(session_.Open(publisher));
-  ASSIGN_OR_RETURN(
-      const std::string tables,
-      session_.Value(
-          "SELECT string_agg('ONLY ' || prrelid::regclass, ', ' ORDER BY prrelid) FROM "
-          "pg_publication_rel JOIN pg_publication p ON p.oid = prpubid WHERE pubname = '" +
-          publication + "'"));
-  return session_.Run(
-      "SET lock_timeout = '30s'; SET idle_in_transaction_session_timeout = 0; BEGIN; " +
-      (tables.empty() ? "" : "LOCK " + tables + " IN SHARE MODE"));
-}
-
-absl::StatusOr<std::optional<WriteBlock::Writer>> WriteBlock::FindWriter() {
-  // VACUUM waits for the locks too, but in another mode.
-  ASSIGN_OR_RETURN(
-      const Rows waiting,
-      session_.Select(
-          "SELECT pid, relation::regclass FROM pg_locks WHERE NOT granted AND mode <> "
-          "'ShareUpdateExclusiveLock' AND pg_backend_pid() = ANY(pg_blocking_pids(pid))"));
-  std::optional<Writer> writer;
-  if (!waiting.empty()) writer = Writer{waiting[0][0], waiting[0][1]};
-  return writer;
-}
-
-bool IsUnchanged(std::string_view whose, std::string_view since,
-                 const std::set<std::string>& recorded, const std::vector<std::string>& parts) {
-  std::set<std::string> gone = recorded;
-  std::vector<Finding> changes;
-  for (const std::string& part : parts) {
-    const std::string fingerprint = FingerprintOf(part);
-    gone.erase(fingerprint);
-    if (!recorded.contains(fingerprint)) changes.push_back({"new or changed", FirstLine(part)});
-  }
-  if (!gone.empty()) {
-    changes.push_back({"dropped or changed", fmt::format("{} statements", gone.size())});
-  }
-  PrintFindings(fmt::format("{} schema has changed since {}:", whose, since), changes);
-  return changes.empty();
-}
-
-absl::Status CopySequences(Database& from, Database& to, bool only_forward) {
-  ASSIGN_OR_RETURN(const auto sequences, PairSequences(from, to));
+absl::Status CopySequences(Database& from, Database& to, const std::vector<SequencePair>& sequences,
+                           bool only_forward) {
   ASSIGN_OR_RETURN(const bool from_by_oid, ReadsSequencesByOid(from));
   ASSIGN_OR_RETURN(const bool to_by_oid, ReadsSequencesByOid(to));
   for (Database* const end : {&from, &to}) RETURN_IF_ERROR(RefuseViews(*end, true));
@@ -169,30 +168,11 @@ absl::Status CopySequences(Database& from, Database& to, bool only_forward) {
                                        to.Literal(state[0][0]), state[0][1] == "t")));
   }
   for (Database* const end : {&from, &to}) RETURN_IF_ERROR(RefuseViews(*end, false));
-  fmt::print("Sequences set: {}.\n", sequences.size());
   return absl::OkStatus();
 }
 
-absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url) {
-  // In the command's own sessions, even RESET gives the settings of tools.
-  shell::ConnectionOptions options;
-  options.url = source.ConnectionString(url, /*with_password=*/true);
-  options.program = "steno migrate";
-  shell::Connection client(shell::Connection::Use::kUser);
-  const std::string error = client.Open(options);
-  if (!error.empty()) return absl::UnavailableError(error);
-  Rows settings;
-  for (const std::string name :
-       {"search_path", "TimeZone", "DateStyle", "IntervalStyle", "extra_float_digits",
-        "bytea_output", "default_text_search_config"}) {
-    const shell::Result shown(PQexec(client.raw(), ("SHOW " + name).c_str()));
-    if (PQntuples(shown.get()) != 1) return absl::UnavailableError(PQerrorMessage(client.raw()));
-    settings.push_back({name, PQgetvalue(shown.get(), 0, 0)});
-  }
-  return settings;
-}
-
-absl::Status RefreshViews(Database& from, Database& to, const Rows& settings) {
+absl::Status RefreshViews(Database& from, Database& to, const Rows& settings,
+                          bool skips_unsupported) {
   // They were created in the order of their dependencies.
   constexpr char kViews[] = "SELECT oid::regclass::text FROM pg_class WHERE relkind = 'm'";
   ASSIGN_OR_RETURN(auto views, to.Column(kViews + std::string(" ORDER BY pg_class.oid")));
@@ -203,6 +183,7 @@ absl::Status RefreshViews(Database& from, Database& to, const Rows& settings) {
   // Policies apply to a view's owner.
   RETURN_IF_ERROR(to.Run("SET row_security = on"));
   std::string undo = "SET row_security = off;";
+  absl::Status status;
   for (const auto& setting : settings) {
     const auto set_to = [&](const std::string& value) {
       return fmt::format("SELECT pg_catalog.set_config('{}', {}, false);", setting[0],
@@ -210,12 +191,18 @@ absl::Status RefreshViews(Database& from, Database& to, const Rows& settings) {
     };
     ASSIGN_OR_RETURN(const std::string before, to.Value("SHOW " + setting[0]));
     undo += set_to(before);
-    if (const absl::Status set = to.Run(set_to(setting[1])); !set.ok()) {
-      fmt::print("Materialized views are refreshed without the source's {}: {}\n", setting[0],
-                 std::string(set.message()));
+    const absl::Status set = to.Run(set_to(setting[1]));
+    if (set.ok()) continue;
+    const std::string why =
+        fmt::format("the source's {}: {}", setting[0], std::string(set.message()));
+    if (skips_unsupported) {
+      fmt::print("Materialized views are refreshed without {}\n", why);
+    } else {
+      status.Update(absl::FailedPreconditionError(
+          "materialized views need " + why + ". --skip-unsupported refreshes them without it"));
     }
   }
-  absl::Status status = RefreshInWorkingOrder(to, views);
+  if (status.ok()) status = RefreshInWorkingOrder(to, views);
   status.Update(to.Run(undo));
   return status;
 }

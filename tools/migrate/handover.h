@@ -11,7 +11,8 @@
 
 namespace steno::migrate {
 
-// Blocks writes to the tables of a publication, in a session of its own, until it is destroyed.
+// Blocks writes to the tables of a publication, in a session of its own, until it is destroyed
+// or made permanent.
 class WriteBlock {
  public:
   struct Writer {
@@ -23,6 +24,9 @@ class WriteBlock {
   // Returns a session that waits for the block. Its write would run after the handover, and never
   // reach the subscriber.
   absl::StatusOr<std::optional<Writer>> FindWriter();
+  // Seals the database (seal.h) as it releases its locks, so that no write can come between the two.
+  // Then it ends all client sessions but its own and `publisher`.
+  absl::Status MakePermanent(Database& publisher);
 
  private:
   Database session_;
@@ -33,12 +37,23 @@ class WriteBlock {
 bool IsUnchanged(std::string_view whose, std::string_view since,
                  const std::set<std::string>& recorded, const std::vector<std::string>& parts);
 
-// Sets the sequences that both ends have. With `only_forward`, one that is further in `to` stays.
-absl::Status CopySequences(Database& from, Database& to, bool only_forward = false);
-// Returns the names and values of the settings that affect the results of the source's clients.
-// `url` is that of `source`.
-absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url);
-// Refreshes the materialized views of `to` that have rows in `from`, under the `settings`.
-absl::Status RefreshViews(Database& from, Database& to, const Rows& settings);
+struct SequencePair {
+  struct Sequence {
+    std::string name;
+    std::string oid;
+  };
+  Sequence original;
+  Sequence copy;
+};
+
+// Returns the sequence of `from` for each of `to` that has one, and prints those that are left over.
+absl::StatusOr<std::vector<SequencePair>> PairSequences(Database& from, Database& to);
+// With `only_forward`, a sequence that is further in `to` stays.
+absl::Status CopySequences(Database& from, Database& to, const std::vector<SequencePair>& sequences,
+                           bool only_forward);
+// Refreshes the materialized views of `to` that have rows in `from`, under the `settings`. It fails
+// if `to` refuses one of those, unless `skips_unsupported`.
+absl::Status RefreshViews(Database& from, Database& to, const Rows& settings,
+                          bool skips_unsupported);
 
 }  // namespace steno::migrate

@@ -15,6 +15,8 @@
 #include "migrate/progress_line.h"
 #include "migrate/publication.h"
 #include "migrate/schema_report.h"
+#include "migrate/seal.h"
+#include "migrate/settings.h"
 #include "migrate/source_checks.h"
 #include "migrate/source_url.h"
 #include "migrate/switch_back.h"
@@ -194,14 +196,20 @@ class Migration {
       publication_.state().schema.insert(FingerprintOf(line));
     ASSIGN_OR_RETURN(const AccessPlan access, PlanAccess(source_, target_));
     ASSIGN_OR_RETURN(auto widened, FindWidenedMemberships(source_, target_));
+    ASSIGN_OR_RETURN(const SettingsPlan settings,
+                     PlanSessionSettings(source_, options_.from, target_));
     RETURN_IF_ERROR(target_.Run("BEGIN"));
-    ASSIGN_OR_RETURN(const auto unsupported, LoadAll(access.statements, statements));
+    ASSIGN_OR_RETURN(auto unsupported, LoadAll(access.statements, statements));
+    RETURN_IF_ERROR(LoadSettings(settings, &unsupported));
+    ASSIGN_OR_RETURN(const auto of_extensions, FindTablesOfExtensions(source_));
+    unsupported.insert(unsupported.end(), of_extensions.begin(), of_extensions.end());
     PrintFindings("These fail:", unsupported);
+    ASSIGN_OR_RETURN(const bool keeps_locale, LoadLocale(settings));
     ASSIGN_OR_RETURN(const auto identities, FindIdentityProblems(source_, target_));
     PrintFindings("These tables need another replica identity:", identities);
     ASSIGN_OR_RETURN(const auto effects, FindSideEffects(source_));
     PrintFindings("Warnings:", effects);
-    ASSIGN_OR_RETURN(auto omitted, FindDatabaseSettings(source_));
+    ASSIGN_OR_RETURN(auto omitted, FindOmissions(source_));
     omitted.insert(omitted.end(), access.omitted.begin(), access.omitted.end());
     PrintFindings("These are not copied:", omitted);
     ASSIGN_OR_RETURN(const auto objects, FindWidenedAccess(source_, target_));
@@ -219,9 +227,37 @@ class Migration {
       return absl::FailedPreconditionError(
           "access would be widened. Change those objects at the source, or the roles in Steno");
     }
+    if (!keeps_locale && !options_.ignore_locale) {
+      return absl::FailedPreconditionError(
+          "Steno lacks the source's collation or locale, so queries would have other results. To "
+          "accept that, pass --ignore-locale");
+    }
+    return PublishAndSubscribe();
+  }
+
+  absl::Status LoadSettings(const SettingsPlan& settings, std::vector<Finding>* unsupported) {
+    ASSIGN_OR_RETURN(const auto failed, LoadSchema(target_, settings.statements));
+    unsupported->insert(unsupported->end(), failed.begin(), failed.end());
+    unsupported->insert(unsupported->end(), settings.unknown.begin(), settings.unknown.end());
+    return absl::OkStatus();
+  }
+
+  // Prints where Steno would sort or format otherwise than the source. Returns true if nowhere.
+  absl::StatusOr<bool> LoadLocale(const SettingsPlan& settings) {
+    ASSIGN_OR_RETURN(auto differences, FindOtherCollation(source_));
+    ASSIGN_OR_RETURN(const auto failed, LoadSchema(target_, settings.locale_statements));
+    differences.insert(differences.end(), failed.begin(), failed.end());
+    PrintFindings("Steno lacks these parts of the source's locale:", differences);
+    return differences.empty();
+  }
+
+  // REQUIRES: the target's open transaction has the schema.
+  absl::Status PublishAndSubscribe() {
     ASSIGN_OR_RETURN(const auto tables, SharedTables());
     if (options_.check) {
       RETURN_IF_ERROR(target_.Run("ROLLBACK"));
+      ASSIGN_OR_RETURN(const auto unsealable, FindSealProblems(source_));
+      PrintFindings("The cutover will need these changes:", unsealable);
       return publication_.Try(tables);
     }
     RETURN_IF_ERROR(FollowVersion());
@@ -374,6 +410,8 @@ class Migration {
     if (status.ok()) status = cutover.Run();
     if (status.ok() && options_.fall_back) status = fall_back_.Record(cutover.large_objects());
     if (status.ok()) status = cutover.CheckNoWriter();
+    // Before the subscription ends, so that an interruption leaves no way to lose a write.
+    if (status.ok()) status = cutover.SealSource();
     if (!status.ok()) {
       status.Update(fall_back_.Remove());
       return status;
@@ -386,7 +424,9 @@ class Migration {
   absl::Status Complete() {
     if (options_.fall_back) RETURN_IF_ERROR(fall_back_.Start());
     RETURN_IF_ERROR(publication_.Drop());
-    fmt::print("The migration is complete. Point the application at Steno.\n");
+    fmt::print(
+        "The migration is complete, and the source refuses writes. Point the application at "
+        "Steno.\n");
     if (options_.fall_back) fall_back_.PrintAdvice();
     return absl::OkStatus();
   }

@@ -17,6 +17,7 @@ struct MigrateOptions {
   shell::ConnectionOptions target;
   bool check = false;  // only the report
   bool skip_unsupported = false;
+  bool ignore_locale = false;
   bool cutover = false;
   bool accept_schema_changes = false;
   bool fall_back = false;     // after the cutover, the source follows Steno

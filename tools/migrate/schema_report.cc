@@ -11,6 +11,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "base/status_macros.h"
+#include "migrate/seal.h"
 #include "shell/statement_splitter.h"
 
 namespace steno::migrate {
@@ -29,21 +30,22 @@ void PrintFindings(std::string_view heading, const std::vector<Finding>& finding
   for (const Finding& one : findings) fmt::print("  - {}\n      {}\n", one.problem, one.detail);
 }
 
-absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
-  // The columns for other locale providers depend on the version.
+absl::StatusOr<std::vector<Finding>> FindTablesOfExtensions(Database& source) {
   return SelectFindings(source, R"(
-      WITH d AS (SELECT oid, coalesce(to_jsonb(d) ->> 'daticulocale', to_jsonb(d) ->> 'datlocale',
-                                      datcollate::text) AS locale
-                   FROM pg_database d WHERE datname = current_database())
-      SELECT 'the default collation ' || locale,
-             'Steno sorts and compares text by code point. Use COLLATE where the order matters'
-        FROM d WHERE locale !~* '^(C|POSIX|C\.UTF-?8|PG_UNICODE_FAST)$'
-      UNION ALL SELECT setting,
-             format('Use ALTER %s .. SET if the application relies on it',
-                    CASE setrole WHEN 0 THEN 'DATABASE' ELSE 'ROLE ' || setrole::regrole END)
-        FROM d, pg_db_role_setting, unnest(setconfig) setting
-       WHERE setdatabase IN (0, d.oid)
-         AND NOT (setrole = 0 AND setting LIKE 'default_transaction_isolation=%')
+      SELECT format('table %s of extension %I', c.oid::regclass, extname),
+             'To copy it, first run ALTER EXTENSION .. DROP TABLE at the source'
+        FROM pg_depend JOIN pg_class c ON classid = 'pg_class'::regclass AND objid = c.oid
+        JOIN pg_extension e ON e.oid = refobjid
+       WHERE deptype = 'e' AND relkind = 'r' AND extname <> 'pg_cron')");
+}
+
+absl::StatusOr<std::vector<Finding>> FindOmissions(Database& source) {
+  return SelectFindings(source, R"(
+      WITH d AS (SELECT oid FROM pg_database WHERE datname = current_database())
+      SELECT setting, 'It describes the server of the source'
+        FROM d, pg_db_role_setting, unnest(setconfig) setting WHERE setdatabase IN (0, d.oid)
+         AND (setting ~ '^(\w*(tablespaces?|preload_libraries)|lc_messages)='
+              OR setrole = 0 AND setting = 'default_transaction_read_only=on')
       UNION ALL SELECT 'the connection limit of the database', 'It is ' || datconnlimit
         FROM d JOIN pg_database USING (oid) WHERE datconnlimit <> -1
       UNION ALL SELECT 'the comment on the database', 'Use COMMENT ON DATABASE'
@@ -54,11 +56,6 @@ absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source) {
         FROM pg_publication WHERE pubname !~ '^steno_migrate_'
       UNION ALL SELECT 'subscription ' || quote_ident(subname), 'Create it after the cutover'
         FROM d JOIN pg_subscription ON subdbid = d.oid WHERE subname !~ '^steno_migrate_'
-      UNION ALL SELECT format('table %s of extension %I', c.oid::regclass, extname),
-             'To copy it, first run ALTER EXTENSION .. DROP TABLE at the source'
-        FROM pg_depend JOIN pg_class c ON classid = 'pg_class'::regclass AND objid = c.oid
-        JOIN pg_extension e ON e.oid = refobjid
-       WHERE deptype = 'e' AND relkind = 'r' AND extname <> 'pg_cron'
       UNION ALL SELECT 'tablespace ' || quote_ident(spcname),
              'All tables go to the tablespace of the target database'
         FROM pg_tablespace WHERE spcname !~ '^pg_'
@@ -98,7 +95,9 @@ absl::StatusOr<std::vector<std::string>> DumpSchema(Database& source, const std:
     return absl::FailedPreconditionError(
         "pg_dump has failed. It must be in PATH, and at least as new as the source");
   }
-  return SplitScript(script);
+  std::vector<std::string> statements = SplitScript(script);
+  OmitSeal(&statements);
+  return statements;
 }
 
 std::vector<std::string> TakeUnvalidated(std::vector<std::string>* statements) {

@@ -26,9 +26,10 @@ void PrintFindings(std::string_view heading, const std::vector<Finding>& finding
 // `query` returns a problem and its detail in each row.
 absl::StatusOr<std::vector<Finding>> SelectFindings(Database& source, const std::string& query);
 
-// Returns the settings of the source's database and roles that are not copied, the objects that
-// DumpSchema leaves out, and the collation if that differs from Steno's.
-absl::StatusOr<std::vector<Finding>> FindDatabaseSettings(Database& source);
+// Returns the settings and objects that a migration does not copy, and that hold no rows.
+absl::StatusOr<std::vector<Finding>> FindOmissions(Database& source);
+// Returns the tables of extensions, which DumpSchema leaves out.
+absl::StatusOr<std::vector<Finding>> FindTablesOfExtensions(Database& source);
 
 // Returns the statements of a script, without comments and psql's commands.
 std::vector<std::string> SplitScript(std::string_view script);

@@ -11,6 +11,8 @@
 #include "migrate/compare_table.h"
 #include "migrate/handover.h"
 #include "migrate/schema_report.h"
+#include "migrate/seal.h"
+#include "migrate/settings.h"
 
 namespace steno::migrate {
 namespace {
@@ -33,6 +35,12 @@ class ReverseCutover {
 
   // `is_following` is false if the user or an interrupted run has dropped the subscription.
   absl::Status Run(bool is_following) {
+    ASSIGN_OR_RETURN(const auto unsealable, FindSealProblems(target_));
+    PrintFindings("Steno needs these changes:", unsealable);
+    if (!unsealable.empty()) {
+      return SwitchRefusal("writes to Steno cannot be stopped",
+                           "Run the command again after those changes");
+    }
     if (const absl::Status locked = block_.Begin(options_.target, publication_.name());
         !locked.ok()) {
       return absl::FailedPreconditionError("cannot block writes to Steno; have they stopped? " +
@@ -53,10 +61,19 @@ class ReverseCutover {
     }
     ASSIGN_OR_RETURN(const LargeObjects large_objects, ListLargeObjects(target_));
     RETURN_IF_ERROR(ReplaceLargeObjects(large_objects));
-    RETURN_IF_ERROR(CopySequences(target_, source_));
+    ASSIGN_OR_RETURN(const auto sequences, PairSequences(target_, source_));
+    RETURN_IF_ERROR(CopySequences(target_, source_, sequences, /*only_forward=*/false));
+    fmt::print("Sequences set: {}.\n", sequences.size());
     ASSIGN_OR_RETURN(const Rows settings, ReadClientSettings(source_, options_.from));
-    RETURN_IF_ERROR(RefreshViews(target_, source_, settings));
-    return CheckNoWriter(large_objects);
+    RETURN_IF_ERROR(RefreshViews(target_, source_, settings, options_.skip_unsupported));
+    RETURN_IF_ERROR(CheckNoWriter());
+    RETURN_IF_ERROR(block_.MakePermanent(target_));
+    // No lock has blocked writes to sequences and large objects.
+    RETURN_IF_ERROR(CopySequences(target_, source_, sequences, /*only_forward=*/true));
+    ASSIGN_OR_RETURN(const LargeObjects now, ListLargeObjects(target_));
+    if (now == large_objects) return absl::OkStatus();
+    return SwitchRefusal("Steno's large objects have changed",
+                         "Steno now refuses writes. Run the command again");
   }
 
  private:
@@ -138,16 +155,12 @@ class ReverseCutover {
     return absl::OkStatus();
   }
 
-  // No lock blocks writes to large objects, so they are compared with `large_objects`.
-  absl::Status CheckNoWriter(const LargeObjects& large_objects) {
-    constexpr std::string_view kAdvice = "Stop all writes, and run the command again";
-    ASSIGN_OR_RETURN(const LargeObjects now, ListLargeObjects(target_));
-    if (now != large_objects) return SwitchRefusal("Steno's large objects have changed", kAdvice);
+  absl::Status CheckNoWriter() {
     ASSIGN_OR_RETURN(const auto writer, block_.FindWriter());
     if (!writer.has_value()) return absl::OkStatus();
     return SwitchRefusal(
         fmt::format("process {} in Steno is trying to write to {}", writer->process, writer->table),
-        kAdvice);
+        "Stop all writes, and run the command again");
   }
 
   const MigrateOptions& options_;
@@ -168,13 +181,15 @@ absl::Status SwitchBack(const MigrateOptions& options, Database& source, Databas
         "there is no fall-back: the cutover ran without --fall-back, or it has ended since");
   }
   ASSIGN_OR_RETURN(const bool is_following, fall_back->HasSubscription());
-  // Compares the ends even if an earlier run has, because Steno may have been written since. Its
-  // locks end before the publication is dropped, which would wait for them.
+  // Compares the ends even if an earlier run has, because Steno may have been written since.
   RETURN_IF_ERROR(ReverseCutover(&options, &source, &target, fall_back).Run(is_following));
+  // Before the publication is dropped, because the command cannot be repeated after that.
+  RETURN_IF_ERROR(Unseal(source));
   RETURN_IF_ERROR(fall_back->Remove());
   fmt::print(
-      "The source has all data again. Allow writes to it, and point the application at it.\n"
-      "Roles and settings were not compared. Steno does not follow the source.\n");
+      "The source has all data again, and takes writes. Point the application at it.\n"
+      "Roles and settings were not compared. Steno refuses writes, and does not follow the "
+      "source.\n");
   return absl::OkStatus();
 }
 

@@ -16,11 +16,15 @@ void AddMigrateCommand(CLI::App& app, int* exit_code) {
   AddSqlAddress(command, &options->target);
   CLI::Option* check = command->add_flag("--check", options->check,
                                          "Print the compatibility report and change nothing");
-  command->add_flag("--skip-unsupported", options->skip_unsupported,
-                    "Leave out the parts of the schema that Steno does not support");
-  CLI::Option* cutover = command->add_flag(
-      "--cutover", options->cutover,
-      "Wait for the last changes, compare checksums, set sequences and stop following");
+  command->add_flag(
+      "--skip-unsupported", options->skip_unsupported,
+      "Leave out the parts of the schema and the settings that Steno does not support");
+  command->add_flag("--ignore-locale", options->ignore_locale,
+                    "Migrate although Steno sorts or formats text otherwise than the source");
+  CLI::Option* cutover =
+      command->add_flag("--cutover", options->cutover,
+                        "Wait for the last changes, compare checksums, set sequences, make the "
+                        "source refuse writes, and stop following");
   command->add_flag("--accept-schema-changes", options->accept_schema_changes,
                     "Cut over or switch back although the schema of either end has changed");
   CLI::Option* fall_back = command->add_flag(

@@ -1,0 +1,108 @@
+#include "migrate/seal.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "absl/time/clock.h"
+#include "base/status_macros.h"
+
+namespace steno::migrate {
+namespace {
+
+constexpr char kSealName[] = "steno_migrate_seal";
+constexpr char kDropSeal[] = "DROP SCHEMA IF EXISTS steno_migrate_seal CASCADE;";
+constexpr char kCreateSeal[] = R"(
+    CREATE SCHEMA steno_migrate_seal;
+    CREATE FUNCTION steno_migrate_seal.refuse() RETURNS trigger LANGUAGE plpgsql
+      SET search_path = '' AS $$BEGIN
+        IF current_setting('steno_migrate.allow_writes', true) = 'on' THEN RETURN NULL; END IF;
+        RAISE 'steno migrate has moved this database to another server' USING ERRCODE = '25006';
+      END$$;)";
+
+// A statement fires only the triggers of the table that it names, which may be a partitioned one.
+constexpr char kSealedTables[] = R"(
+    SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+     WHERE relkind IN ('r', 'p') AND relpersistence <> 't'
+       AND nspname NOT IN ('pg_catalog', 'information_schema') AND NOT EXISTS (SELECT FROM pg_depend
+           WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))";
+
+// Without pg_read_all_stats, the backend_type of other roles' processes is NULL.
+constexpr char kOtherSessions[] = R"(
+    SELECT pid, usesysid FROM pg_stat_activity
+     WHERE datname = current_database() AND pid <> pg_backend_pid() AND usesysid IS NOT NULL
+       AND coalesce(backend_type, 'client backend') = 'client backend'
+       AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = pid))";
+
+absl::StatusOr<std::string> AlterThisDatabase(Database& database) {
+  return database.Value("SELECT 'ALTER DATABASE ' || quote_ident(current_database())");
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<Finding>> FindSealProblems(Database& database) {
+  return SelectFindings(database, fmt::format(R"(
+      SELECT format('role %s may not make the database read-only', current_user),
+             format('GRANT %s TO %I', datdba::regrole, current_user)
+        FROM pg_database WHERE datname = current_database() AND NOT pg_has_role(datdba, 'USAGE')
+      UNION ALL SELECT format('role %s may not create a trigger on %s', current_user, oid::regclass),
+             format('GRANT TRIGGER ON %s TO %I', oid::regclass, current_user)
+        FROM ({}) t WHERE NOT has_table_privilege(oid, 'TRIGGER')
+      UNION ALL SELECT format('role %s may not end process %s of %s', current_user, pid, rolname),
+             format('End it, or GRANT pg_signal_backend, pg_read_all_stats TO %I', current_user)
+        FROM ({}) a JOIN pg_roles r ON r.oid = usesysid
+       WHERE current_setting('is_superuser') = 'off' AND (rolsuper OR NOT EXISTS (
+         SELECT FROM pg_roles s WHERE (s.oid = r.oid OR s.rolname = 'pg_signal_backend')
+            AND pg_has_role(s.oid, 'USAGE')))
+      UNION ALL SELECT format('subscription %I would go on writing to the database', subname),
+             format('ALTER SUBSCRIPTION %I DISABLE', subname)
+        FROM pg_subscription JOIN pg_database d ON d.oid = subdbid
+       WHERE datname = current_database() AND subenabled AND subname !~ '^steno_migrate_')",
+                                              kSealedTables, kOtherSessions));
+}
+
+absl::Status Seal(Database& database) {
+  ASSIGN_OR_RETURN(
+      const auto tables,
+      database.Column(fmt::format("SELECT oid::regclass::text FROM ({}) t", kSealedTables)));
+  // A schema that exists may belong to another role, which could then change the function.
+  RETURN_IF_ERROR(database.Run(std::string(kDropSeal) + kCreateSeal));
+  for (const std::string& table : tables) {
+    RETURN_IF_ERROR(
+        database.Run(fmt::format("CREATE TRIGGER {0} BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE "
+                                 "ON {1} FOR EACH STATEMENT EXECUTE FUNCTION {0}.refuse()",
+                                 kSealName, table)));
+  }
+  ASSIGN_OR_RETURN(const std::string alter, AlterThisDatabase(database));
+  return database.Run(alter + " SET default_transaction_read_only = on");
+}
+
+absl::Status EndOtherSessions(Database& database, const std::string& spared) {
+  constexpr absl::Duration kEndWaitMax = absl::Seconds(30);
+  constexpr absl::Duration kEndPollEvery = absl::Milliseconds(20);
+  ASSIGN_OR_RETURN(std::vector<std::string> processes, database.Column(kOtherSessions));
+  std::erase(processes, spared);
+  for (const absl::Time end = absl::Now() + kEndWaitMax; !processes.empty();) {
+    if (absl::Now() > end) {
+      return absl::DeadlineExceededError("process " + processes[0] + " does not end");
+    }
+    const std::string remaining =
+        fmt::format("FROM pg_stat_activity WHERE pid IN ({})", fmt::join(processes, ", "));
+    RETURN_IF_ERROR(database.Run("SELECT pg_terminate_backend(pid) " + remaining));
+    absl::SleepFor(kEndPollEvery);
+    ASSIGN_OR_RETURN(processes, database.Column("SELECT pid " + remaining));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status Unseal(Database& database) {
+  ASSIGN_OR_RETURN(const std::string alter, AlterThisDatabase(database));
+  return database.Run(kDropSeal + alter + " RESET default_transaction_read_only");
+}
+
+void OmitSeal(std::vector<std::string>* parts) {
+  // Only the first line, because a user's function may mention the name in its body.
+  std::erase_if(*parts,
+                [](const std::string& part) { return part.find(kSealName) < part.find('\n'); });
+}
+
+}  // namespace steno::migrate

@@ -69,6 +69,19 @@ class FlagPrecedenceTest(unittest.TestCase):
             self.assertEqual(2, ran.returncode)
             self.assertIn(f"{flag}: the value is empty", ran.stderr)
 
+    def test_no_command_goes_on_with_an_empty_or_unknown_value(self):
+        [unused] = c.free_ports(1)
+        sql = ("sql", "-c", "SELECT", f"--port={unused}")
+        start = ("start", "--store=/dev/null/a")
+        for arguments, variables in (((*sql, "-d", ""), {}), ((*sql, "--certs-dir", ""), {}),
+                                     (sql, {"STENO_URL": ""}), (sql, {"STENO_ULR": "x"}),
+                                     ((*start, "--insecure="), {}), ((*start, "--hba-file", ""), {}),
+                                     (start, {"STENO_HBA_FILE": ""}), (start, {"STENO_BACKUP_TO": ""})):
+            with self.subTest(arguments=arguments, variables=variables):
+                ran = steno(*arguments, **variables)
+                self.assertEqual(2, ran.returncode)
+                self.assertRegex(ran.stderr, "is empty|is missing|no flag has")
+
     def test_insecure_and_certs_dir_override_each_other(self):
         empty = self.enterContext(tempfile.TemporaryDirectory())
         with unittest.mock.patch.dict(os.environ, STENO_CERTS_DIR=empty), c.Cluster(nodes=1) as cluster:

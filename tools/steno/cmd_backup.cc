@@ -326,15 +326,14 @@ static void AddRestore(CLI::App& app, int* exit_code) {
   AddFlag(restore, "from", from->place, "Backup location: a directory or s3://BUCKET/PREFIX")
       ->required();
   AddKeyFlag(restore, from.get());
-  auto* at = AddFlag(
-      restore, "at", from->at,
-      "Point in time to restore, such as \"2001-02-03 04:05:06 UTC\" or -5min (default: the "
-      "latest)");
+  AddFlag(restore, "at", from->at,
+          "Point in time to restore, such as \"2001-02-03 04:05:06 UTC\" or -5min (default: the "
+          "latest)");
   auto* table =
       AddFlag(restore, "table", from->table, "Restore only this table; its name must not be in use")
           ->type_name("[[DATABASE.]SCHEMA.]TABLE");
   // No environment variable: one that is meant for another command must not narrow a restore.
-  auto* database = restore->add_option(
+  restore->add_option(
       "--database", from->database,
       "Restore only this database; its name must not be in use. Needs pg_dump and psql");
   AddFlag(restore, "as", from->as, "Restore the table or database under this name")
@@ -343,18 +342,11 @@ static void AddRestore(CLI::App& app, int* exit_code) {
   restore->add_flag("--ignore-placement", from->ignores_placement,
                     "Restore a cluster's tablespaces without their placement, or a table or "
                     "database without its tablespaces");
-  restore->callback([from, restore, at, table, database, exit_code] {
-    // A script's unset variable must not select the latest time, or the whole cluster.
-    for (const auto& [option, value] : {std::pair(at, &from->at), std::pair(table, &from->table),
-                                        std::pair(database, &from->database)}) {
-      if (value->empty() && IsOnCommandLine(restore, option)) {
-        throw CLI::ValidationError(option->get_name(), "the value is empty");
-      }
-    }
+  restore->callback([from, restore, table, exit_code] {
     // CLI11's excludes() would also refuse STENO_TABLE, which the flag overrides.
     if (restore->count("--database") > 0) {
       if (IsOnCommandLine(restore, table)) throw CLI::ExcludesError("--table", "--database");
-      if (!from->database.empty()) from->table.clear();
+      from->table.clear();
     }
     if (!from->as.empty() && from->table.empty() && from->database.empty()) {
       throw CLI::RequiresError("--as", "--table or --database");

@@ -73,17 +73,15 @@ static const CLI::Option* OptionNamedBy(const CLI::App& command, const std::stri
 }
 
 // CLI11 takes the word after --name= as the value, so a script's unset variable would make the next
-// flag vanish. An empty value is no safer for most flags: --hba-file= would turn the rules off.
+// word vanish. It takes a switch such as --insecure= for true.
 static void ResolveEmptyValues(CLI::App* command, std::vector<std::string>* words) {
-  for (size_t i = 0; i + 1 < words->size() && (*words)[i] != "--"; ++i) {
+  for (size_t i = 0; i < words->size() && (*words)[i] != "--"; ++i) {
     const std::string word = (*words)[i];
     if (IsCommand(*command, word)) command = command->get_subcommand(word);
     if (!word.starts_with("--") || word.find('=') != word.size() - 1) continue;
-    const CLI::Option* const option = OptionNamedBy(*command, word);
-    const bool takes_value = option != nullptr && option->get_items_expected_max() > 0;
-    if (!takes_value || OptionNamedBy(*command, (*words)[i + 1]) == nullptr) continue;
-    // A node needs no locality, so it starts all the same.
-    if (word != "--locality=") throw CLI::ValidationError(word, "the value is missing");
+    if (OptionNamedBy(*command, word) == nullptr) continue;
+    if (word != "--locality=" && word != "--field-separator=")
+      throw CLI::ValidationError(word, "the value is missing");
     words->emplace(words->begin() + static_cast<std::ptrdiff_t>(i) + 1);
   }
 }
@@ -97,7 +95,7 @@ static bool IsForOtherProgram(const std::string& name) {
       "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_TCP(_ADDR|_PORT|_PROTO)?)|"
       // The project's tests read these, and their nodes inherit them.
       "STENO_((OLD_)?BINARY|SHORT_TESTS|CLIENTS_URL|POSTGRES_18|"
-      "(JSON|RANGE|ROUND_TRIP|STREAM|SUBQUERY|TIDY|VECTOR|ZONE)_\\w+)");
+      "(JSON|PATTERN|RANGE|ROUND_TRIP|STREAM|SUBQUERY|TIDY|VECTOR|ZONE)_\\w+)");
   const char* const value = std::getenv(name.c_str());
   const bool is_service =
       name.ends_with("_PORT") && value != nullptr && std::string_view(value).starts_with("tcp://");
@@ -105,18 +103,53 @@ static bool IsForOtherProgram(const std::string& name) {
 }
 
 // With a misspelt variable, backups would not be encrypted, or a node would have no login rules.
-static void CheckVariablesIfKeyIsTaken(const CLI::App& app) {
-  const CLI::App& command = *app.get_subcommands().front();
-  if (command.get_option_no_throw("--backup-key-file") == nullptr &&
-      command.get_option_no_throw("--encryption-key-file") == nullptr) {
-    return;
-  }
+static void RefuseUnknownVariables(const CLI::App& app) {
   std::vector<std::string> unknown =
       steno::manual::UnknownVariables(steno::manual::Describe(app), "STENO_", environ);
   std::erase_if(unknown, IsForOtherProgram);
   if (unknown.empty()) return;
   throw CLI::ValidationError("steno: no flag has the environment variable " +
                              absl::StrJoin(unknown, " or ") + "; correct or unset it");
+}
+
+static bool IsSetButEmpty(const std::string& variable) {
+  const char* const value = variable.empty() ? nullptr : std::getenv(variable.c_str());
+  return value != nullptr && *value == '\0';
+}
+
+// Whether an empty value means something else than leaving the option out, or is harmless.
+static bool MayBeEmpty(const CLI::App& command, const CLI::Option& option) {
+  constexpr std::string_view kNames[] = {"command",  "field-separator", "prefix", "value",
+                                         "locality", "region",          "etcd"};
+  const std::string& name = option.get_single_name();
+  if (name != "certs-dir") return std::ranges::count(kNames, name) > 0;
+  const CLI::Option* const insecure = command.get_option_no_throw("--insecure");
+  return insecure != nullptr && insecure->count() > 0;
+}
+
+// A script's unset variable must not select a default: another server, the latest time, no rules.
+static void RefuseEmptyValues(const CLI::App& command) {
+  for (const CLI::Option* const option : command.get_options()) {
+    if (MayBeEmpty(command, *option)) continue;
+    if (steno::tool::IsOnCommandLine(&command, option)) {
+      if (std::ranges::count(option->results(), "") == 0) continue;
+      throw CLI::ValidationError(option->get_name(), "the value is empty");
+    }
+    const std::string variable = option->check_lname("url") ? "STENO_URL" : option->get_envname();
+    if (IsSetButEmpty(variable)) {
+      throw CLI::ValidationError("steno: " + variable + " is empty; set or unset it");
+    }
+  }
+}
+
+static void CheckArguments(const CLI::App& app) {
+  bool uses_cluster = false;
+  for (const CLI::App* command = &app; !command->get_subcommands().empty();) {
+    command = command->get_subcommands().front();
+    RefuseEmptyValues(*command);
+    uses_cluster = uses_cluster || command->get_option_no_throw("--certs-dir") != nullptr;
+  }
+  if (uses_cluster) RefuseUnknownVariables(app);
 }
 
 int main(int argc, char** argv) {
@@ -156,7 +189,7 @@ int main(int argc, char** argv) {
   steno::tool::AddCompletionCommand(app, &exit_code);
   ReadVariablesOfGivenCommandsOnly(&app);
   // CLI11 calls this before it runs the command.
-  app.parse_complete_callback([&app] { CheckVariablesIfKeyIsTaken(app); });
+  app.parse_complete_callback([&app] { CheckArguments(app); });
   if (argc > 1 && argv[1][0] != '-' && !IsCommand(app, argv[1])) {
     std::fprintf(stderr, "steno: unknown command \"%s\"; steno --help lists them\n", argv[1]);
     return steno::tool::kExitUsage;

@@ -180,9 +180,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
       BackupService::OpenReads{.of_all = [this] { return store_->ReadsFrom(); },
                                .of_reachable =
                                    [this] {
-                                     return store::LowestReportedRead(db_->ReadsFrom(),
-                                                                      seams_.clock->MonotonicNs(),
-                                                                      messenger_->Peers());
+                                     return store::LowestReportedWriter(db_->WritersReadFrom(),
+                                                                        seams_.clock->MonotonicNs(),
+                                                                        messenger_->Peers());
                                    }},
       &clock_.clock(), seams_.executor, options_.max_offset_us);
   absl::MutexLock lock(&mu_);
@@ -393,6 +393,7 @@ void Node::Start(const std::vector<kv::NodeId>& peers) {
     return state;
   };
   handlers.reads_from = [this] { return db_->ReadsFrom(); };
+  handlers.writers_from = [this] { return db_->WritersReadFrom(); };
   store_->Start();
   messenger_->Start(std::move(handlers));
   relay_->Start();

@@ -509,6 +509,8 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   // Release 0.5 sends no more, and later releases may add fields.
   std::vector<kv::NodeId> slow_links;
   if (!in.empty() && !ReadSlowLinks(&in, &slow_links)) return false;
+  uint64_t writers_from = reads_from;
+  if (!in.empty() && !in.U64(&writers_from)) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   clock_monitor_->SetLeads(from, burden > 0);
   absl::MutexLock lock(&mu_);
@@ -525,6 +527,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   peer.region = region;
   peer.has_region_now = true;
   peer.reads_from = kv::Timestamp(reads_from);
+  peer.writers_from = kv::Timestamp(writers_from);
   peer.reads_newest_format = format == static_cast<int64_t>(kNewestFormat);
   peer.declines_leases = (flags & kDeclinesLeases) != 0;
   peer.strained = (flags & kStrained) != 0;
@@ -565,6 +568,7 @@ void Messenger::Heartbeat() {
   const int64_t now_ns = clock_->clock().MonotonicNs();
   std::vector<std::pair<kv::NodeId, std::string>> frames;
   const kv::Timestamp reads_from = handlers_.reads_from ? handlers_.reads_from() : kv::Timestamp();
+  const kv::Timestamp writers_from = handlers_.writers_from ? handlers_.writers_from() : reads_from;
   const NodeState state = handlers_.own_state ? handlers_.own_state() : NodeState();
   const cluster::Share& leads = state.leads;
   {
@@ -585,6 +589,7 @@ void Messenger::Heartbeat() {
       reads.String(region_);
       reads.U8(state.long_keys_full ? 1 : 0);
       WriteSlowLinks(peers_, &reads);
+      reads.U64(writers_from.raw());
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

@@ -123,6 +123,8 @@ struct MessengerHandlers {
   std::function<NodeState()> own_state;
   // No transaction of this node reads below it, now or later. May be empty.
   std::function<kv::Timestamp()> reads_from;
+  // The same without read-only transactions. May be empty.
+  std::function<kv::Timestamp()> writers_from;
   // See StoreOptions: requests of one moment leave together. May be empty.
   std::function<void(Work work)> put_off;
 };
@@ -132,6 +134,8 @@ struct PeerStatus {
   int64_t last_heard_ns = 0;  // 0: never
   NodeState state;            // as of then
   kv::Timestamp reads_from;   // what its transactions read at or above; zero: it has not said so
+  // The same without read-only transactions, unless it runs release 0.5.
+  kv::Timestamp writers_from;
   // It can follow if the cluster is finalized. False for a node of the previous release.
   bool reads_newest_format = false;
   std::optional<cluster::Share> leads;  // as it said last

@@ -109,6 +109,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   bool IsFarFromCatalog() { return guard_holds_.IsFar(); }
   // No transaction reads below it, now or later.
   kv::Timestamp ReadsFrom() { return open_reads_.From(); }
+  kv::Timestamp WritersReadFrom() { return open_reads_.WritersFrom(); }
   const CommitRouteCounts& commit_routes() const { return commit_routes_; }
 
  private:

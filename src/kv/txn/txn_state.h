@@ -79,7 +79,7 @@ class TxnState {
   const TxnContext* const context_;
   const kv::TxnId id_;
   const kv::TxnOptions options_;
-  OpenReads::Owner pins_;
+  OpenReads::Owner pins_{!options_.read_only};
   std::optional<OpenReads::Pin> bulk_pin_;
   TxnReservations reservations_;
   WriteBuffer writes_;

@@ -7,7 +7,7 @@
 //
 // Rows of a table that nobody sees yet are written at the time at which their transaction reads,
 // which may lie before a backup that was taken meanwhile. So the next one begins no later than any
-// transaction that was open then (ExportAnswer::settled), and has some versions once more.
+// transaction that was open then and may write (ExportAnswer::settled), and repeats some versions.
 //
 // A backup is restored into a cluster in which no table was ever made: first the rows, which nobody
 // can see, then in one transaction what is seen at once, such as the catalog that they belong to.
@@ -56,7 +56,7 @@ class BackupService {
   // No transaction of these nodes reads below the result, now or later. Zero: it is not known.
   struct OpenReads {
     std::function<kv::Timestamp()> of_all;
-    std::function<kv::Timestamp()> of_reachable;
+    std::function<kv::Timestamp()> of_reachable;  // without read-only transactions
   };
 
   // All pointers outlive it. It is destroyed the way a TaskScope is.

@@ -49,11 +49,11 @@ inline kv::Timestamp LowestRead(const GcHorizonInput& in,
 // The same for the nodes that have answered within kReportedNs, whatever gc_ttl is. Others may have
 // older transactions: see txn/backup_fence.h.
 inline constexpr int64_t kReportedNs = 30'000'000'000;
-inline kv::Timestamp LowestReportedRead(kv::Timestamp own, int64_t now_ns,
-                                        const std::map<kv::NodeId, PeerStatus>& peers) {
+inline kv::Timestamp LowestReportedWriter(kv::Timestamp own, int64_t now_ns,
+                                          const std::map<kv::NodeId, PeerStatus>& peers) {
   for (const auto& [peer, status] : peers) {
     if (status.last_heard_ns == 0 || now_ns - status.last_heard_ns > kReportedNs) continue;
-    own = std::min(own, status.reads_from);
+    own = std::min(own, status.writers_from);
   }
   return own;
 }

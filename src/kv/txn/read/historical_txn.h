@@ -100,7 +100,7 @@ class HistoricalTxn final : public kv::Txn {
   const TxnContext* const context_;
   MemoryPool* const memory_;
   kv::TxnMeta meta_;
-  OpenReads::Owner pins_;
+  OpenReads::Owner pins_{/*may_write=*/false};
   OpenReads::Pin pin_;
   std::vector<kv::Guard> guards_;  // not proven yet
   size_t relied_ = 0;              // how many of the first of them were relied on

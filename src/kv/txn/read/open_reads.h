@@ -25,6 +25,10 @@ namespace steno::txn {
 class OpenReads {
  public:
   class Owner;
+  struct Read {
+    hlc::Timestamp ts;
+    bool may_write = true;
+  };
 
   class Pin {
    public:
@@ -39,13 +43,18 @@ class OpenReads {
     friend class OpenReads;
     std::atomic<OpenReads*> reads_ = nullptr;  // null if it pins nothing
     Owner* owner_ = nullptr;
-    std::list<hlc::Timestamp>::iterator at_;
+    std::list<Read>::iterator at_;
   };
 
   // The pins of one transaction. Pass it to End before it is destroyed, unless it outlives them.
   class Owner {
+   public:
+    explicit Owner(bool may_write = true) : may_write_(may_write) {}
+
+   private:
     friend class OpenReads;
     absl::InlinedVector<Pin*, 2> pins_;
+    const bool may_write_;
     bool ended_ = false;
   };
 
@@ -63,7 +72,7 @@ class OpenReads {
   void BeginAt(hlc::Timestamp ts, Owner* owner, Pin* pin) {
     absl::MutexLock lock(&mu_);
     ts = std::min(ts, clock_->Now());
-    Add(std::ranges::upper_bound(pins_, ts), ts, owner, pin);
+    Add(std::ranges::upper_bound(pins_, ts, {}, &Read::ts), ts, owner, pin);
   }
   // Releases the owner's pins. Those that it begins later pin nothing.
   void End(Owner* owner) {
@@ -73,16 +82,22 @@ class OpenReads {
   }
   hlc::Timestamp From() {
     absl::MutexLock lock(&mu_);
-    return pins_.empty() ? clock_->Now() : pins_.front();
+    return pins_.empty() ? clock_->Now() : pins_.front().ts;
+  }
+  // As From(), but without read-only transactions. Bulk writes have their transaction's read time.
+  hlc::Timestamp WritersFrom() {
+    absl::MutexLock lock(&mu_);
+    const auto oldest = std::ranges::find_if(pins_, &Read::may_write);
+    return oldest == pins_.end() ? clock_->Now() : oldest->ts;
   }
 
  private:
-  void Add(std::list<hlc::Timestamp>::iterator before, hlc::Timestamp ts, Owner* owner, Pin* pin)
+  void Add(std::list<Read>::iterator before, hlc::Timestamp ts, Owner* owner, Pin* pin)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_) {
     if (owner->ended_) return;
     owner->pins_.push_back(pin);
     pin->owner_ = owner;
-    pin->at_ = pins_.insert(before, ts);
+    pin->at_ = pins_.insert(before, Read{ts, owner->may_write_});
     pin->reads_ = this;
   }
   void Remove(Pin* pin) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_) {
@@ -97,7 +112,7 @@ class OpenReads {
 
   hlc::HybridClock* const clock_;
   absl::Mutex mu_;
-  std::list<hlc::Timestamp> pins_ ABSL_GUARDED_BY(mu_);
+  std::list<Read> pins_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace steno::txn

@@ -27,6 +27,8 @@ class Store(http.server.ThreadingHTTPServer):
         self.page_keys = 100
         self.sends_tokens = True
         self.broken_listings = 0
+        self.failure_status = 400
+        self.missing_status = 404
 
     def issue(self) -> dict[str, str]:
         self.tokens += 1
@@ -64,7 +66,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.headers["x-amz-security-token"] != f"token{store.tokens}":
             return 403, b""
         if store.failures:
-            return 400, store.failures.pop()
+            return store.failure_status, store.failures.pop()
         if self.command == "PUT":
             if base64.b64decode(self.headers["x-amz-checksum-sha256"]) != hashlib.sha256(body).digest():
                 return 400, b""
@@ -85,7 +87,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
                     text += f"<NextContinuationToken>{keys[store.page_keys - 1]}</NextContinuationToken>"
             return 200, f"<ListBucketResult>{text}</ListBucketResult>".encode()
         else:
-            return (200, store.objects[name]) if name in store.objects else (404, b"")
+            return (200, store.objects[name]) if name in store.objects else (store.missing_status, b"")
         return 200, b""
 
     def do_GET(self) -> None:
@@ -148,6 +150,32 @@ class ScheduledBackupTest(unittest.TestCase):
         self.store.lifetime = datetime.timedelta(minutes=1)
         self.back_up("--workers=1")
         self.assertGreater(self.store.tokens, 5)
+
+    def test_stores_with_other_status_codes(self) -> None:
+        self.store.failure_status, self.store.missing_status = 408, 403
+        self.store.failures.append(b"")
+        self.back_up()
+        self.assertIn("any time since", self.back_up("--incremental"))
+
+    def test_a_directory_is_shared_only_with_its_group(self) -> None:
+        self.addCleanup(os.umask, os.umask(0o077))
+        for mode, of_directories, of_files in ((0o2770, 0o2770, 0o640), (0o775, 0o700, 0o600)):
+            place = self.cluster.directory / oct(mode)
+            place.mkdir()
+            place.chmod(mode)
+            self.steno("backup", f"--to={place}")
+            self.assertEqual({(True, of_directories), (False, of_files)},
+                             {(path.is_dir(), path.stat().st_mode & 0o7777) for path in place.rglob("*")})
+
+    def test_a_reader_does_not_make_backups_repeat_changes(self) -> None:
+        reader = self.enterContext(c.Client(self.cluster.nodes[0]))
+        reader.run("BEGIN READ ONLY; SELECT count(*) FROM t")
+        self.cluster.sql("CREATE TABLE u AS SELECT md5(i::text) FROM generate_series(1, 10000) i")
+        self.back_up()
+        before = set(self.store.objects)
+        self.assertIn("any time since", self.back_up("--incremental"))
+        added = set(self.store.objects) - before
+        self.assertLess(sum(len(self.store.objects[name]) for name in added), 50000)
 
     def test_the_cost_does_not_grow_and_old_backups_go(self) -> None:
         self.back_up()
@@ -213,7 +241,7 @@ class ScheduledBackupTest(unittest.TestCase):
 
     def test_empty_key_variable_does_not_turn_encryption_off(self) -> None:
         with unittest.mock.patch.dict(os.environ, STENO_ENCRYPTION_KEY_FILE=""):
-            self.assertIn("STENO_ENCRYPTION_KEY_FILE is empty", self.back_up(code=1))
+            self.assertIn("STENO_ENCRYPTION_KEY_FILE is empty", self.back_up(code=2))
         self.assertEqual({}, self.store.objects)
 
     def test_ranges_and_settings_are_restored(self) -> None:

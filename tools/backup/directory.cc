@@ -2,12 +2,14 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fnmatch.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 #include <utility>
 
@@ -40,6 +42,28 @@ absl::Status SyncDirectory(const fs::path& path) {
   return fsync(directory) == 0 ? absl::OkStatus() : ErrnoStatus(path, errno);
 }
 
+// Returns the group for which the location was set up, if any: it may write there, and the directory
+// is setgid or closed to others. A directory that a umask of 002 has made is neither.
+std::optional<gid_t> SharingGroupOf(const fs::path& root) {
+  struct stat status{};
+  if (stat(root.c_str(), &status) != 0 || (status.st_mode & S_IRWXG) != S_IRWXG)
+    return std::nullopt;
+  const bool is_meant = (status.st_mode & S_ISGID) != 0 || (status.st_mode & S_IRWXO) == 0;
+  return is_meant ? std::optional(status.st_gid) : std::nullopt;
+}
+
+// Gives the file `mode` whatever the umask is, but only if it belongs to `group`.
+absl::Status ShareWithGroup(const fs::path& path, std::optional<gid_t> group, mode_t mode) {
+  if (!group.has_value()) return absl::OkStatus();
+  struct stat status{};
+  if (stat(path.c_str(), &status) != 0) return ErrnoStatus(path, errno);
+  if (status.st_gid != *group || (status.st_mode & mode) == mode) return absl::OkStatus();
+  // systemd's RestrictSUIDSGID forbids even keeping an inherited setgid bit.
+  const bool changed = chmod(path.c_str(), mode | (status.st_mode & S_ISGID)) == 0 ||
+                       (errno == EPERM && chmod(path.c_str(), mode) == 0);
+  return changed ? absl::OkStatus() : ErrnoStatus(path, errno);
+}
+
 absl::Status WriteFile(const fs::path& path, std::string_view bytes) {
   const int file = open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   if (file < 0) return ErrnoStatus(path, errno);
@@ -68,7 +92,7 @@ int MoveToNewName(const char* from, const char* to) {
 
 class Directory final : public Place {
  public:
-  explicit Directory(fs::path root) : root_(std::move(root)) {}
+  explicit Directory(fs::path root) : root_(std::move(root)), group_(SharingGroupOf(root_)) {}
 
   absl::Status Write(const std::string& name, std::string_view bytes) override {
     return Put(root_ / name, bytes, &rename);
@@ -139,18 +163,21 @@ class Directory final : public Place {
                    int (*move)(const char*, const char*)) {
     std::error_code error;
     if (fs::create_directory(path.parent_path(), error)) {
+      RETURN_IF_ERROR(ShareWithGroup(path.parent_path(), group_, S_IRWXU | S_IRWXG));
       RETURN_IF_ERROR(SyncDirectory(root_));
     }
     // Another process may be writing the same object.
     const fs::path part =
         fmt::format("{}.{:x}{}", path.string(), Rng::FromEntropy().Next(), kUnfinished);
     absl::Status status = WriteFile(part, bytes);
+    if (status.ok()) status = ShareWithGroup(part, group_, S_IRUSR | S_IWUSR | S_IRGRP);
     if (status.ok() && move(part.c_str(), path.c_str()) != 0) status = ErrnoStatus(path, errno);
     fs::remove(part, error);
     return status.ok() ? SyncDirectory(path.parent_path()) : status;
   }
 
   const fs::path root_;
+  const std::optional<gid_t> group_;
 };
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "backup/counter_repair.h"
 #include "base/encoding.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -48,6 +49,7 @@ class Restorer {
   absl::Status Add(const kv::KeyVersion& version) {
     const bool is_row = version.key.starts_with(kv::keys::kTablePrefix);
     if (!is_row) counters_.Add(version);
+    if (version.key == format_key_) RETURN_IF_ERROR(OfferFormat(version));
     if (tablespace_keys_.Contains(version.key)) return AddTablespace(version);
     if (!is_placed_ && version.key >= tablespace_keys_.end) RETURN_IF_ERROR(PlaceTablespaces());
     // Keys are there at once, so they come with the catalog.
@@ -80,6 +82,15 @@ class Restorer {
   }
 
  private:
+  // Lets the node refuse the backup's format before anything is stored. It sorts before tablespaces,
+  // which must be the first versions of a restore, so the restore then begins again.
+  absl::Status OfferFormat(const kv::KeyVersion& version) {
+    std::string format;
+    AppendVersion(version, &format);
+    RETURN_IF_ERROR(target_(std::move(format), /*last=*/false));
+    return is_placed_ ? absl::OkStatus() : Begin();
+  }
+
   // They replace the values that were sent before.
   absl::Status SendRaisedCounters() {
     for (const CounterRepair::Raised& raised : counters_.Finish()) {
@@ -164,6 +175,7 @@ class Restorer {
   const RestoreOptions& options_;
   const std::string& database_;  // empty: all
   const kv::Span tablespace_keys_ = sql::TablespaceKeys();
+  const kv::Key format_key_ = kv::keys::Setting(kv::kFormat.name);
   std::string tablespaces_;
   bool is_placed_ = false;
   std::vector<std::string> held_back_;  // parts of the catalog that sort before the tablespaces

@@ -14,7 +14,8 @@
 namespace steno::backup {
 
 // rpc::AdminClient::Restore, or a test's own. The first call has no versions: it clears what a
-// restore that was cut off has left. The second has the tablespaces, if there are any, and is
+// restore that was cut off has left. The backup's format follows alone, and then that
+// call again. The next has the tablespaces, if there are any, and is
 // repeated while it returns Aborted.
 using Target = std::function<absl::Status(std::string versions, bool last)>;
 

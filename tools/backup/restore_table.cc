@@ -155,13 +155,6 @@ class TableRestorer {
     for (const auto& table : tables_) {
       std::optional<std::string> owner = table->FormerOwner();
       if (!owner.has_value()) continue;
-      if (back_to_root_.empty()) {
-        ASSIGN_OR_RETURN(const auto known, Column(kRunsAsOwner));
-        if (known.empty()) {
-          result_.remarks.emplace_back(kRanAsRootRemark);
-          return absl::OkStatus();
-        }
-      }
       ASSIGN_OR_RETURN(const auto found, Column("SELECT 1 FROM pg_roles WHERE rolname = " +
                                                 connection_.Literal(*owner)));
       if (found.empty() && !stand_in.has_value()) {

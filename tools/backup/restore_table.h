@@ -13,14 +13,6 @@
 
 namespace steno::backup {
 
-// Returns a row if sql::kRunAsOwner is in effect. Older nodes take it for a custom setting.
-inline constexpr char kRunsAsOwner[] =
-    "SELECT 1 FROM pg_settings WHERE name = 'steno.run_as_owner' AND vartype = 'bool' "
-    "AND setting = 'on'";
-inline constexpr char kRanAsRootRemark[] =
-    "the expressions of other roles' tables have run as root, because the node runs an older "
-    "release or steno.run_as_owner is off";
-
 struct RestoredTable {
   std::string name;
   int64_t rows = 0;

@@ -20,6 +20,7 @@ namespace {
 
 constexpr std::string_view kScheme = "s3://";
 constexpr int kAttemptsMax = 8;
+constexpr long kRequestTimeout = 408;
 constexpr auto kFirstPause = std::chrono::milliseconds(200);
 
 using Query = std::map<std::string, std::string>;  // in the order that is signed
@@ -35,10 +36,10 @@ class S3Place final : public Place {
   absl::Status Create(const std::string& name, std::string_view bytes) override {
     const absl::Status status = Call("PUT", name, {}, bytes, "If-None-Match: *").status();
     if (!absl::IsUnimplemented(status)) return status;
-    // The store has no conditional writes.
-    const absl::Status read = Read(name).status();
-    if (read.ok()) return absl::AlreadyExistsError(name + " exists");
-    return absl::IsNotFound(read) ? Write(name, bytes) : read;
+    // The store has no conditional writes. It may answer 403 to a read of a missing object.
+    ASSIGN_OR_RETURN(const auto names, ListBetween(name.substr(0, name.size() - 1), name + "0"));
+    if (std::ranges::count(names, name) > 0) return absl::AlreadyExistsError(name + " exists");
+    return Write(name, bytes);
   }
   absl::StatusOr<std::string> Read(const std::string& name) override {
     return Call("GET", name, {}, {});
@@ -162,6 +163,7 @@ class S3Place final : public Place {
       const bool passes = !response.ok() || response->status >= kServerErrors ||
                           (response->status == kConflict && condition != nullptr) ||
                           response->status == kTooManyRequests ||
+                          response->status == kRequestTimeout ||
                           response->status == kTemporaryRedirect || code == "RequestTimeout" ||
                           code == "ExpiredToken";
       if (!passes || attempt == kAttemptsMax) return Explain(url, response);
@@ -183,8 +185,10 @@ class S3Place final : public Place {
     constexpr long kNotFound = 404;
     constexpr long kTooManyRequests = 429;
     constexpr long kServerErrors = 500;
-    if (response->status >= kServerErrors || response->status == kTooManyRequests)
+    if (response->status >= kServerErrors || response->status == kTooManyRequests ||
+        response->status == kRequestTimeout) {
       return absl::UnavailableError(text);
+    }
     if (response->status == kNotFound) return absl::NotFoundError(text);
     return absl::FailedPreconditionError(text);
   }

@@ -179,11 +179,12 @@ class Taker {
     } else {
       RETURN_IF_ERROR(created);
     }
-    // The marker first: it goes only after the files.
-    const absl::Status marker = place_->Read(Path(manifest_, kDiscarded)).status();
-    if (!marker.ok() && !absl::IsNotFound(marker)) return marker;
+    // The marker first: it goes only after the files. It is listed instead of read, because some
+    // stores answer 403 for a missing object.
+    const std::string marker = Path(manifest_, kDiscarded);
+    ASSIGN_OR_RETURN(const Names first, ListNames(manifest_.Name() + "/", marker + "0"));
     ASSIGN_OR_RETURN(names, FilesOf(manifest_));
-    if (marker.ok()) names.insert(Path(manifest_, kDiscarded));
+    if (first.contains(marker)) names.insert(marker);
     if (const absl::Status complete = CheckComplete(manifest_, names); !complete.ok()) {
       if (created.ok()) Warn(place_->Remove(path));
       return complete;

@@ -196,15 +196,20 @@ std::string Connection::ApplyToolSettings() {
   if (!Fetch(statements + "SHOW role", &role, &error)) return error;
   // Only if needed, because SET ROLE reads the catalog, which fails without a quorum.
   if (role.rows[0][0] != "none" && !is_clients("role")) error = Execute("SET ROLE NONE");
-  if (!error.empty() || is_clients(sql::kNoTransactionTimeout.name)) return error;
-  const Result result(PQexec(conn_, AsStatement(sql::kNoTransactionTimeout).c_str()));
-  if (PQresultStatus(result.get()) == PGRES_COMMAND_OK) {
-    tool_options_ = AsOption(sql::kNoTransactionTimeout) + ToolOptionsWith(client_options_);
-    return {};
+  if (!error.empty()) return error;
+  tool_options_ = ToolOptionsWith(client_options_);
+  for (const sql::ToolSetting& setting : {sql::kNoTransactionTimeout, sql::kAllRelationKinds}) {
+    if (is_clients(setting.name)) continue;
+    const Result result(PQexec(conn_, AsStatement(setting).c_str()));
+    if (PQresultStatus(result.get()) == PGRES_COMMAND_OK) {
+      tool_options_.insert(0, AsOption(setting));
+      continue;
+    }
+    constexpr std::string_view kUnknownSetting = "42704";
+    const char* const state = PQresultErrorField(result.get(), PG_DIAG_SQLSTATE);
+    if (state == nullptr || state != kUnknownSetting) return PQerrorMessage(conn_);
   }
-  constexpr std::string_view kUnknownSetting = "42704";
-  const char* const state = PQresultErrorField(result.get(), PG_DIAG_SQLSTATE);
-  return state != nullptr && state == kUnknownSetting ? "" : PQerrorMessage(conn_);
+  return {};
 }
 
 std::string Connection::UseBuiltInPath() {

@@ -18,7 +18,6 @@
 #include "absl/strings/str_join.h"
 #include "backup/needed_tablespaces.h"
 #include "backup/restore.h"
-#include "backup/restore_table.h"
 #include "base/rng.h"
 #include "base/status_macros.h"
 #include "kv/api/keys.h"
@@ -78,9 +77,6 @@ constexpr char kObjectsWithBuiltInNames[] = R"(
 
 constexpr char kHasDefaultPrivileges[] =
     "SELECT 1 FROM pg_database WHERE datname = current_database() AND datacl IS NULL";
-
-constexpr char kTableOfAnotherRole[] =
-    "SELECT 1 FROM pg_class WHERE relkind = 'r' AND pg_get_userbyid(relowner) <> 'root' LIMIT 1";
 
 // pg_dump enables row security after the rows, and the owner's expressions run before that.
 constexpr char kHideRowsFromDatabaseOwner[] = R"(
@@ -291,12 +287,9 @@ absl::StatusOr<std::string> PlanTablespaces(migrate::Database& from, migrate::Da
 absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name,
                                   const std::string& tablespace_clause) {
   const std::string create = "CREATE DATABASE " + name + " TEMPLATE template0" + tablespace_clause;
-  // Cluster formats before 7 lack the option. Any other error happens again.
-  const bool is_closed = cluster.Run(create + " ALLOW_CONNECTIONS false").ok();
-  if (!is_closed) RETURN_IF_ERROR(cluster.Run(create));
+  RETURN_IF_ERROR(cluster.Run(create + " ALLOW_CONNECTIONS false"));
   RETURN_IF_ERROR(cluster.Run("REVOKE ALL ON DATABASE " + name + " FROM PUBLIC"));
-  if (is_closed) return cluster.Run("ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
-  return EndSessionsIn(cluster, name);
+  return cluster.Run("ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
 }
 
 // The owner can grant itself CONNECT, and would find other roles' tables without their triggers and
@@ -472,10 +465,6 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   const DumpOptions dump{.version = version, .with_tablespaces = !request.ignores_placement};
   ASSIGN_OR_RETURN(const std::string tablespace,
                    PlanTablespaces(restored, cluster, std::move(tablespaces), &remarks));
-
-  ASSIGN_OR_RETURN(const std::string confines, cluster.Value(backup::kRunsAsOwner));
-  ASSIGN_OR_RETURN(const std::string others, restored.Value(kTableOfAnotherRole));
-  if (confines.empty() && !others.empty()) remarks.emplace_back(backup::kRanAsRootRemark);
 
   const std::string prefix = "steno_restore_" + migrate::FingerprintOf(request.new_name);
   RETURN_IF_ERROR(DropIncompleteCopies(cluster, prefix));

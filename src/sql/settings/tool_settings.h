@@ -2,8 +2,8 @@
 // that sends SQL of its own. Tools often run as root in a database whose owner has chosen its
 // settings, so they replace those that decide whether a statement works and what it means.
 //
-// Clients include this header too. The names must be valid in PostgreSQL 15 and in older releases,
-// where any name with a dot is.
+// Clients include this header too. The names must also be valid in PostgreSQL, where any name with a
+// dot is.
 #pragma once
 
 #include <string_view>
@@ -34,8 +34,10 @@ inline constexpr ToolSetting kToolSettings[] = {
     {"steno.fence", ""},
 };
 
-// PostgreSQL before 17 and Steno before 0.4 refuse this name.
+// PostgreSQL before 17 refuses this name.
 inline constexpr ToolSetting kNoTransactionTimeout = {"transaction_timeout", "0"};
+// PostgreSQL's releases from before August 2024 refuse this name.
+inline constexpr ToolSetting kAllRelationKinds = {"restrict_nonsystem_relation_kind", ""};
 
 // With an empty path, only built-in functions, operators, types and relations have bare names.
 // Relations of the built-in schema steno must be written as pg_steno.NAME.

@@ -35,7 +35,8 @@ storage:
   size: 10Gi
   className: ""
 
-# How clients reach the nodes: the Service RELEASE-sql, port 5432.
+# How clients reach the nodes: the Service RELEASE-sql, port 5432. NodePort and LoadBalancer keep the
+# client's address, so only machines that run a node accept connections.
 service:
   type: ClusterIP
   annotations: {}
@@ -86,12 +87,17 @@ networkPolicy: true
 
 # Objects of the Prometheus operator, with alert rules, and a dashboard for Grafana.
 monitoring: false
+# By which Prometheus selects the PodMonitor and the rules: {release: kube-prometheus-stack}
+monitoringLabels: {}
 
 # Further flags of `steno start`: {cache: 512, log-level: debug}. `steno help start` lists them.
 # {etcd: ":2379"} also creates the Service RELEASE-etcd and opens the port in the NetworkPolicy.
 # {log-format: json, audit-file: /var/lib/steno/audit.log} keeps the audit log on the data volume.
 # Nothing rotates it there; a container in `pod` can mount the volume `data` and ship it.
 settings: {}
+# Added to the nodes' pods.
+podLabels: {}
+podAnnotations: {}
 # Merged into the pods' specification: {nodeSelector: {disk: fast}, priorityClassName: database}
 # Its containers and volumes are added to the chart's; one with the same name replaces the chart's.
 # Its imagePullSecrets, nodeSelector, securityContext and tolerations also apply to the Jobs.

@@ -3,10 +3,10 @@
 #   kubectl apply -f deploy/kubernetes/steno.yaml
 #   kubectl set image statefulset/steno steno=IMAGE         to upgrade it
 #
-# Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
-# change all data. Put the image where the cluster finds it, and its name below.
+# First create the Secrets steno-node, steno-root and steno-password, as docs/kubernetes.md shows.
+# Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: 839d7491fe985b4b
+# Digest: c1846c723e16efe3
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -190,7 +190,7 @@ spec:
             - name: POD_REGION
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
             - {name: STENO_STORE, value: /var/lib/steno/data}
-            - {name: STENO_INSECURE, value: "true"}
+            - {name: STENO_CERTS_DIR, value: /etc/steno/certs}
             - {name: STENO_LISTEN, value: ":26257"}
             - {name: STENO_SQL, value: ":5432"}
             - {name: STENO_HTTP, value: ":8080"}
@@ -282,6 +282,10 @@ spec:
               drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/steno}
+            - {name: certs, mountPath: /etc/steno/certs, readOnly: true}
+      volumes:
+        - name: certs
+          secret: {secretName: "steno-node", defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -296,7 +300,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot be changed, so another specification makes another Job.
-  name: steno-init-021aed81
+  name: steno-init-ce671a3d
   labels:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno
@@ -326,7 +330,8 @@ spec:
           # Volumes may take minutes before the first node starts.
           args: [init, --if-needed, --wait=1800, --nodes=3, "--host=steno:26257"]
           env:
-            - {name: STENO_INSECURE, value: "true"}
+            - {name: STENO_CERTS_DIR, value: /etc/steno/certs}
+            - {name: STENO_PASSWORD_FILE, value: /etc/steno/password/password}
           resources:
             requests: {cpu: 10m, memory: 64Mi}
             limits: {memory: 256Mi}
@@ -335,3 +340,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          volumeMounts:
+            - {name: certs, mountPath: /etc/steno/certs, readOnly: true}
+            - {name: password, mountPath: /etc/steno/password, readOnly: true}
+      volumes:
+        - name: certs
+          secret: {secretName: "steno-root", defaultMode: 0440}
+        - name: password
+          secret: {secretName: "steno-password", defaultMode: 0440}

@@ -33,10 +33,12 @@ PLAIN_HEAD = """\
 #   kubectl apply -f deploy/kubernetes/steno.yaml
 #   kubectl set image statefulset/steno steno=IMAGE         to upgrade it
 #
-# Nothing is encrypted, and nobody is asked for a password: whoever reaches a port can read and
-# change all data. Put the image where the cluster finds it, and its name below.
+# First create the Secrets steno-node, steno-root and steno-password, as docs/kubernetes.md shows.
+# Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
 """
+PLAIN_VALUES = {"tls": {"nodeSecret": "steno-node", "rootSecret": "steno-root"},
+                "rootPasswordSecret": "steno-password"}
 
 # Every value of the chart, set to something else than its default.
 OTHER_VALUES = {
@@ -55,6 +57,9 @@ OTHER_VALUES = {
                "deadline": {"full": 7200, "incremental": 0}},
     "networkPolicy": False,
     "monitoring": True,
+    "monitoringLabels": {"release": "stack"},
+    "podLabels": {"team": "data"},
+    "podAnnotations": {"example.com/scrape": "true"},
     "settings": {"log-level": "debug", "cache": 512, "etcd": ":2379"},
     "pod": {"priorityClassName": "database", "nodeSelector": {"disk": "fast"},
             "imagePullSecrets": [{"name": "registry"}]},
@@ -112,8 +117,8 @@ class Chart:
             return subprocess.run([self.helm, command, *name, CHART, "--values", file.name, *flags],
                                   capture_output=True, text=True)
 
-    def render(self, values: manifests.Object) -> str:
-        done = self.run("template", values)
+    def render(self, values: manifests.Object, hooks: bool = False) -> str:
+        done = self.run("template", values, f"--no-hooks={not hooks}")
         if done.returncode != 0:
             raise SystemExit(f"the chart does not render with {values}: {done.stderr}")
         # Some versions of helm put an empty line between objects.
@@ -209,7 +214,7 @@ def check_monitoring() -> None:
 def main() -> int:
     chart = Chart(programs.find("helm"))
     default = {"insecure": True}
-    plain = PLAIN_HEAD + chart.render(default)
+    plain = PLAIN_HEAD + chart.render(PLAIN_VALUES)
     plain = PLAIN_HEAD + f"# Digest: {manifests.digest(plain)}\n" + plain.removeprefix(PLAIN_HEAD)
     if sys.argv[1:] == ["--update"]:
         manifests.PLAIN.write_text(plain)
@@ -232,7 +237,7 @@ def main() -> int:
     check_defaults(chart.render(OTHER_VALUES))
     install_types()
     count = check_types([chart.render(default), chart.render(OTHER_VALUES),
-                         chart.render(SECURE_VALUES),
+                         chart.render(SECURE_VALUES, hooks=True),
                          chart.render({**default, "nodes": 1})])
     check_monitoring()
     print(f"chart: {count} objects of the right types, {len(REFUSED)} mistakes refused")

@@ -211,7 +211,9 @@ def test(operator: Operator) -> bool:
 
     operator.plane.type("helm uninstall steno")
     operator.plane.type("kubectl wait --for=delete pod --selector=app.kubernetes.io/name=steno --timeout=90s")
-    operator.type("kubectl apply -f deploy/kubernetes/steno.yaml")
+    # Not the plain manifest, because this kubelet mounts no Secrets.
+    operator.plane.type("helm template steno deploy/chart --no-hooks --set insecure=true | "
+                        "kubectl apply -f -")
     operator.wait()
     check(operator.rows() == rows, "the cluster is not the one that was uninstalled")
     say("uninstalled, installed without helm, and the rows are there")

@@ -44,6 +44,25 @@ class Values(unittest.TestCase):
         done = chart.Chart(programs.find("helm")).run("template", {**INSECURE, "nodes": 3}, "--is-upgrade")
         self.assertIn("--nodes=5,", done.stdout)
 
+    def test_a_hook_removes_surplus_nodes_without_a_lookup(self):
+        text = chart.Chart(programs.find("helm")).render({**SECURE, "nodes": 3}, hooks=True)
+        (hook,) = [job for job in chart.objects_of_kind(text, "Job") if "annotations" in job["metadata"]]
+        self.assertEqual("pre-upgrade,pre-rollback", hook["metadata"]["annotations"]["helm.sh/hook"])
+        self.assertEqual(["steno", "default", "3", "steno:26257"], manifests.container(hook)["args"])
+
+    def test_an_exposed_service_keeps_the_address_of_the_client(self):
+        for kind, policy in ("ClusterIP", None), ("NodePort", "Local"), ("LoadBalancer", "Local"):
+            service = named(render({**SECURE, "service": {"type": kind}}), "Service")["steno-sql"]
+            self.assertEqual(policy, service["spec"].get("externalTrafficPolicy"))
+
+    def test_labels_and_annotations(self):
+        objects = render({**SECURE, "podLabels": {"a": "1"}, "podAnnotations": {"b": "2"},
+                          "monitoring": True, "monitoringLabels": {"c": "3"}})
+        pod = manifests.only(objects, "StatefulSet")["spec"]["template"]["metadata"]
+        self.assertEqual(("1", {"b": "2"}), (pod["labels"]["a"], pod["annotations"]))
+        for kind in "PodMonitor", "PrometheusRule":
+            self.assertEqual("3", manifests.only(objects, kind)["metadata"]["labels"]["c"])
+
     def test_region(self):
         found = pod_spec(render({**INSECURE, "region": "1"}))["containers"][0]["env"]
         self.assertIn({"name": "STENO_REGION", "value": "1"}, found)

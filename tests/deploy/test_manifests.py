@@ -25,6 +25,9 @@ class Manifests(unittest.TestCase):
         assert said is not None
         self.assertEqual(said[1], manifests.digest(plain), "run tests/deploy/chart.py --update")
 
+    def test_plain_file_uses_tls(self) -> None:
+        self.assertNotIn("STENO_INSECURE", manifests.PLAIN.read_text())
+
     def test_settings_of_nodes(self) -> None:
         node = manifests.container(manifests.only(manifests.load(), "StatefulSet"))
         known = re.findall(r"Env:(STENO_\w+)", steno("help", *node["args"]))

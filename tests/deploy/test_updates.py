@@ -54,7 +54,8 @@ class Updates(unittest.TestCase):
         environment = {**manifests.environment(self.container, {"metadata.name": node.name,
                                                                 "metadata.namespace": "default"}),
                        "STENO_ADVERTISE": "127.0.0.1", "STENO_LISTEN": f":{node.rpc_port}",
-                       "PATH": f"{self.bin}:{os.environ['PATH']}"}
+                       "PATH": f"{self.bin}:{os.environ['PATH']}", "STENO_INSECURE": "true"}
+        del environment["STENO_CERTS_DIR"]
         (self.bin / "lookups").write_text("")
         hook = self.enterContext(subprocess.Popen([*command[:-2], str(limit_s), str(patience_s)],
                                                   env=environment, stdin=subprocess.DEVNULL))

@@ -1,15 +1,15 @@
 #!/bin/bash
-# The pre-rollback hook: decommissions the nodes whose pods the rollback would delete.
+# The hook before an upgrade or rollback: decommissions the nodes whose pods that would delete.
 set -u
 release=$1
 namespace=$2
-nodes=$3 # after the rollback
+nodes=$3 # afterwards
 host=$4
 
 address_of() { echo "$release-$1.$release.$namespace.svc"; }
 
 # The cluster also knows the nodes that are down, and DNS also knows the pods if no node answers.
-# So a cluster that is broken can be rolled back, as long as that removes no pod.
+# So a cluster that is broken can be changed, as long as that removes no pod.
 surplus=()
 while read -r _ address _; do
   ordinal=${address%%.*}

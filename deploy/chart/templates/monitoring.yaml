@@ -5,6 +5,9 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{- include "steno.labels" . | nindent 4 }}
+    {{- with .Values.monitoringLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 spec:
   selector:
     matchLabels:
@@ -18,6 +21,9 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{- include "steno.labels" . | nindent 4 }}
+    {{- with .Values.monitoringLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 spec:
   {{- .Files.Get "monitoring/alerts.yaml" | nindent 2 }}
 ---

@@ -17,6 +17,13 @@ spec:
     metadata:
       labels:
         {{- include "steno.nodeLabels" . | nindent 8 }}
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       {{- $spec := include "steno.podSpec" . }}
       {{- if .Values.pod }}

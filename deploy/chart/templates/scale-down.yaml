@@ -1,32 +1,22 @@
-{{- /* Only an upgrade that lowers `nodes` has its hook, so other upgrades need no running cluster. */}}
-{{- $hooks := dict }}
-{{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
-{{- $before := dig "spec" "replicas" 0 $current | int }}
-{{- if gt $before (int .Values.nodes) }}
-{{- $_ := set $hooks "scale-down" "pre-upgrade" }}
-{{- end }}
 {{- /*
-A rollback runs the stored hooks of the revision that it returns to, so every revision needs that one.
-The list is empty only for `helm template`, whose users would apply the hook as an ordinary Job.
-*/}}
-{{- if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}
-{{- $_ := set $hooks "rollback" "pre-rollback" }}
-{{- end }}
-{{- range $name, $hook := $hooks }}
-{{- with $ }}
----
+Every revision has this hook, because Argo CD and `helm template` cannot look up the current number
+of nodes, and a rollback runs the hooks of the revision that it returns to.
+*/ -}}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-{{ $name }}
+  # kubectl cannot change a Job, so other values make another one.
+  name: {{ .Release.Name }}-down-{{ toJson (list .Chart.Version .Values) | sha256sum | trunc 8 }}
   labels:
     {{- include "steno.labels" . | nindent 4 }}
+    app.kubernetes.io/component: scale-down
   annotations:
     # If it fails, the upgrade or rollback fails and no pod is deleted.
-    helm.sh/hook: {{ $hook }}
+    helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 0
+  ttlSecondsAfterFinished: 600
   template:
     metadata:
       labels:
@@ -43,7 +33,6 @@ spec:
       containers:
         - name: decommission
           image: {{ .Values.image }}
-          {{- if eq $hook "pre-rollback" }}
           command:
             - bash
             - -c
@@ -51,16 +40,6 @@ spec:
               {{- .Files.Get "files/remove-surplus-nodes.sh" | trim | replace "\n\n" "\n" | nindent 14 }}
             - remove-surplus-nodes
           args: [{{ quote .Release.Name }}, {{ quote .Release.Namespace }}, "{{ int .Values.nodes }}", "{{ .Release.Name }}:26257"]
-          {{- else }}
-          args:
-            - node
-            - decommission
-            - --wait
-            - --host={{ .Release.Name }}:26257
-            {{- range untilStep (int .Values.nodes) $before 1 }}
-            - {{ $.Release.Name }}-{{ . }}.{{ $.Release.Name }}.{{ $.Release.Namespace }}.svc:26257
-            {{- end }}
-          {{- end }}
           env:
             {{- include "steno.trust" . | nindent 12 }}
           resources:
@@ -77,5 +56,3 @@ spec:
         - name: certs
           secret: {secretName: {{ quote .Values.tls.rootSecret }}, defaultMode: 0440}
       {{- end }}
-{{- end }}
-{{- end }}

@@ -41,6 +41,10 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- if ne .Values.service.type "ClusterIP" }}
+  # Otherwise login rules and the audit log see a machine's address instead of the client's.
+  externalTrafficPolicy: Local
+  {{- end }}
   selector:
     {{- include "steno.nodeLabels" . | nindent 4 }}
   ports:

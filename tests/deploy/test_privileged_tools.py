@@ -23,7 +23,8 @@ OPERATORS = [(name, left, right)
              for name in ("=", "<>", ">", "~~", "||")]
 HOSTILE_SETTINGS = ("default_transaction_read_only = on", "statement_timeout = 1", "idle_session_timeout = 1",
                     "idle_in_transaction_session_timeout = 1", "steno.max_staleness = '1h'",
-                    "steno.fence = 'nobody:1'", "transaction_timeout = 1")
+                    "steno.fence = 'nobody:1'", "transaction_timeout = 1",
+                    "restrict_nonsystem_relation_kind = view")
 SHOP = """
     CREATE TYPE mood AS ENUM ('sad', 'glad');
     CREATE FUNCTION twice(m mood) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 2';

@@ -42,8 +42,8 @@ absl::Status SyncDirectory(const fs::path& path) {
   return fsync(directory) == 0 ? absl::OkStatus() : ErrnoStatus(path, errno);
 }
 
-// Returns the group for which the location was set up, if any: it may write there, and the directory
-// is setgid or closed to others. A directory that a umask of 002 has made is neither.
+// Returns the group that shares the location, if any: it may write there, and the directory is
+// setgid or closed to others. A directory that a umask of 002 has made is neither.
 std::optional<gid_t> SharingGroupOf(const fs::path& root) {
   struct stat status{};
   if (stat(root.c_str(), &status) != 0 || (status.st_mode & S_IRWXG) != S_IRWXG)

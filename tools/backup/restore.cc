@@ -82,7 +82,7 @@ class Restorer {
   }
 
  private:
-  // Lets the node refuse the backup's format before anything is stored. It sorts before tablespaces,
+  // Lets the node refuse the format before anything is stored. Its key sorts before tablespaces,
   // which must be the first versions of a restore, so the restore then begins again.
   absl::Status OfferFormat(const kv::KeyVersion& version) {
     std::string format;

@@ -24,7 +24,7 @@ class WriteBlock {
   // Returns a session that waits for the block. Its write would run after the handover, and never
   // reach the subscriber.
   absl::StatusOr<std::optional<Writer>> FindWriter();
-  // Seals the database (seal.h) as it releases its locks, so that no write can come between the two.
+  // Seals the database (seal.h) as it releases its locks, so that no write comes in between.
   // Then it ends all client sessions but its own and `publisher`.
   absl::Status MakePermanent(Database& publisher);
 
@@ -46,7 +46,7 @@ struct SequencePair {
   Sequence copy;
 };
 
-// Returns the sequence of `from` for each of `to` that has one, and prints those that are left over.
+// Returns the sequence of `from` for each of `to` that has one, and prints the others.
 absl::StatusOr<std::vector<SequencePair>> PairSequences(Database& from, Database& to);
 // With `only_forward`, a sequence that is further in `to` stays.
 absl::Status CopySequences(Database& from, Database& to, const std::vector<SequencePair>& sequences,

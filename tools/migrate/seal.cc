@@ -44,7 +44,7 @@ absl::StatusOr<std::vector<Finding>> FindSealProblems(Database& database) {
       SELECT format('role %s may not make the database read-only', current_user),
              format('GRANT %s TO %I', datdba::regrole, current_user)
         FROM pg_database WHERE datname = current_database() AND NOT pg_has_role(datdba, 'USAGE')
-      UNION ALL SELECT format('role %s may not create a trigger on %s', current_user, oid::regclass),
+      UNION ALL SELECT format('role %s may not add a trigger to %s', current_user, oid::regclass),
              format('GRANT TRIGGER ON %s TO %I', oid::regclass, current_user)
         FROM ({}) t WHERE NOT has_table_privilege(oid, 'TRIGGER')
       UNION ALL SELECT format('role %s may not end process %s of %s', current_user, pid, rolname),

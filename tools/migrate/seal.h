@@ -1,4 +1,4 @@
-// The seal: what keeps the end that an application has left from taking writes, which would be lost.
+// The seal keeps the end that an application has left from taking writes, which would be lost.
 //
 // default_transaction_read_only alone is not enough, because a role's settings override it, and
 // some drivers send BEGIN READ WRITE. So each table also gets a trigger that refuses writes.

@@ -35,7 +35,7 @@ class Source {
   std::string Open(std::string_view bytes, const SourceOptions& options);
   // Whether that error names a flag that the file needs.
   bool needs_flag() const { return needs_flag_; }
-  // Set if the layout is ambiguous. Until it is answered, the rows are those of one possible layout.
+  // Set if the layout is ambiguous. Until it is answered, the rows follow one possible layout.
   const std::optional<Question>& question() const { return question_; }
 
   // The row that begins in this line is no data: readers go past it.

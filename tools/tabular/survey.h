@@ -1,7 +1,7 @@
 // All rows of a file, looked at once: what its columns hold, and which rows are no data.
 //
 //   amount     names
-//   EUR        units ─► a question, as a word above numbers may be a value, unless it is in brackets
+//   EUR        units ─► a question unless in brackets, as the word may be a value
 //   12.50
 //   30.00
 //   42.50      a sum ─► a question, as one row of data may be the sum of the others by chance

@@ -2,8 +2,8 @@
 // that sends SQL of its own. Tools often run as root in a database whose owner has chosen its
 // settings, so they replace those that decide whether a statement works and what it means.
 //
-// Clients include this header too. The names must also be valid in PostgreSQL, where any name with a
-// dot is.
+// Clients include this header too. The names must also be valid in PostgreSQL, where any name with
+// a dot is.
 #pragma once
 
 #include <string_view>

@@ -60,6 +60,11 @@ txn::WatchedKey RepublishOnChange(kv::Key key, store::Store* store) {
           }};
 }
 
+txn::ClockEstimates EstimatesOf(const cluster::ClockMonitor* clocks, const Clock* own) {
+  return {.slowest_us = [=] { return clocks->SlowestClockUs(own->WallUs(), own->MonotonicNs()); },
+          .peers = [=] { return clocks->PeerClocks(own->WallUs(), own->MonotonicNs()); }};
+}
+
 template <typename Answerer>
 Task<void> AnswerInquiry(Answerer* answerer, std::string question,
                          std::function<void(std::string)> reply) {
@@ -222,6 +227,7 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
       .thresholds = options_.thresholds,
       .peers = [this] { return PeerIds(); },
       .peers_are_alive = [this] { return HearsAllNodes(); },
+      .clock_estimates = EstimatesOf(&clock_monitor_, &clock_.clock()),
       .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
       .retention_horizon = std::bind_front(&Retention::Horizon, retention_.get()),
       .closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; },

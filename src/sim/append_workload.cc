@@ -10,6 +10,8 @@ namespace {
 
 constexpr uint64_t kAppendTable = 104;
 constexpr uint64_t kStrictAppendTable = 107;
+// Estimates of clocks are too late by up to a millisecond, and by the network's jitter.
+constexpr int64_t kNewsTravelsNs = 3'000'000;
 
 }  // namespace
 
@@ -26,7 +28,10 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
   history_.emplace_back();
   history_[at].began_ns = context.now_ns();
   Rng& rng = context.rng;
-  const std::unique_ptr<kv::Txn> txn = context.gateway.db->Begin({.label = "append"});
+  const kv::RealTimeOrder order =
+      order_ == Order::kStrictWithoutWait ? kv::RealTimeOrder::kNone : kv::RealTimeOrder::kOfAll;
+  const std::unique_ptr<kv::Txn> txn =
+      context.gateway.db->Begin({.label = "append", .order = order});
   // A reader must outlast two other transactions to see them in the wrong order. Those must be
   // quick, or else they commit at the present.
   const bool is_slow = is_strict() && rng.Chance(1, 3);
@@ -55,7 +60,8 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
     if (order_ == Order::kStrict) co_await context.gateway.db->AwaitClocksPast(*committed);
-    if (is_strict()) history_[at].ended_ns = context.now_ns();
+    const int64_t travels_ns = order_ == Order::kDefault ? kNewsTravelsNs : 0;
+    if (is_strict()) history_[at].ended_ns = context.now_ns() + travels_ns;
     ++counters()["append: transactions"];
     history_[at].outcome = Outcome::kOk;
   } else {

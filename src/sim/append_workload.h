@@ -16,7 +16,8 @@ class AppendWorkload : public Workload {
  public:
   enum class Order {
     kSerializable,
-    kStrict,             // commits wait for the clocks, and the check adds real-time edges
+    kDefault,  // the check adds real-time edges, if the news had time to travel
+    kStrict,   // commits wait as with steno.strict, and the check adds all real-time edges
     kStrictWithoutWait,  // only the check, which must then find an anomaly
   };
   explicit AppendWorkload(int lists, Order order = Order::kSerializable)

@@ -51,6 +51,13 @@ struct Statement {
 };
 using Transaction = std::vector<Statement>;
 
+// No time server corrects the drift of simulated clocks, and commits would wait for it.
+ClusterOptions WithGoodClocks() {
+  ClusterOptions options{.tuning = {}, .segment_bytes = 1 << 20};
+  options.drift_ppm_max = 0;
+  return options;
+}
+
 class TransactionCost : public testing::Test {
  protected:
   TransactionCost() {
@@ -209,10 +216,7 @@ class TransactionCost : public testing::Test {
   uint64_t steps_ = 0;
   SimScheduler scheduler_;
   SimNetwork network_{&scheduler_, Rng(1)};
-  SimCluster cluster_{&scheduler_,
-                      &network_,
-                      {.tuning = {}, .segment_bytes = 1 << 20},
-                      Rng(2),
+  SimCluster cluster_{&scheduler_, &network_, WithGoodClocks(), Rng(2),
                       [](const std::string& what) { ADD_FAILURE() << what; }};
 };
 

@@ -42,11 +42,11 @@ std::vector<Fault> Weighted(const std::set<Fault>& faults) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",      "pause",      "partition", "oneway",    "weather",      "skew",    "jump",
-      "slowdisk",   "diskfail",   "strobe",    "stalldisk", "cancel",       "swizzle", "spread",
-      "drain",      "split",      "lose",      "join",      "decommission", "zone",    "merge",
-      "corrupt",    "fulldisk",   "link",      "ahead",     "delay",        "region",  "isolate",
-      "regionlink", "regionskew", "alter",     "movetable", "dropspace"};
+      "crash",    "pause",      "partition",  "oneway",    "weather",      "skew",     "jump",
+      "slowdisk", "diskfail",   "strobe",     "stalldisk", "cancel",       "swizzle",  "spread",
+      "drain",    "split",      "lose",       "join",      "decommission", "zone",     "merge",
+      "corrupt",  "fulldisk",   "link",       "ahead",     "delay",        "offset",   "region",
+      "isolate",  "regionlink", "regionskew", "alter",     "movetable",    "dropspace"};
   return names;
 }
 
@@ -75,6 +75,13 @@ bool Nemesis::SplitBetweenRows(int borders, Convergence* convergence, int64_t de
     if (!convergence->RunUntilTrue(0, split, deadline_ns)) return false;
   }
   return true;
+}
+
+void Nemesis::SetOffsets() {
+  if (!options_.faults.contains(Fault::kOffset)) return;
+  // StopAll leaves these as they are.
+  const int64_t max_us = SkewMaxUs(options_) / 2;
+  for (int n = 0; n < cluster_->size(); ++n) SetSkew(n, rng_.Between(-max_us, max_us));
 }
 
 void Nemesis::Start() {
@@ -197,6 +204,8 @@ void Nemesis::Strike() {
       return StrikeAhead();
     case Fault::kDelay:
       return StrikeDelay();
+    case Fault::kOffset:
+      return;
     case Fault::kJoin:
     case Fault::kDecommission:
     case Fault::kMerge:

@@ -51,6 +51,7 @@ enum class Fault {
   kLink,          // one link is broken for long, in one direction or both
   kAhead,         // a clock is an hour ahead, until it is corrected and its node restarted
   kDelay,         // frames to a node, from it, or both, are late by up to seconds, for long
+  kOffset,        // all clocks differ within the bound, from the start and without a step
   // These need a cluster with regions.
   kRegion,      // all nodes of a region crash for a while, or are lost for good
   kIsolate,     // a region is cut off from the two others
@@ -81,6 +82,8 @@ class Nemesis {
 
   // Before the start: makes that many ranges begin at rows. False: not by then.
   bool SplitBetweenRows(int borders, Convergence* convergence, int64_t deadline_ns);
+  // Before the nodes start.
+  void SetOffsets();
   void Start();
   // No fault begins any more, and the present ones last until StopAll(). Only slow disks, delays
   // and bad weather end, because no bound holds for a statement that is slow but advances.

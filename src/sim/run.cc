@@ -186,6 +186,11 @@ void DrawLongFaults(const SimOptions& options, uint64_t seed, Drawn* drawn) {
     drawn->faults.insert(Fault::kDelay);
     drawn->fault_names.push_back(delay);
   }
+  if (const std::string& name = FaultNames()[static_cast<size_t>(Fault::kOffset)];
+      Chosen(options.faults, name)) {
+    drawn->faults.insert(Fault::kOffset);
+    drawn->fault_names.push_back(name);
+  }
   for (const Fault fault : {Fault::kLink, Fault::kAhead}) {
     const std::string& name = FaultNames()[static_cast<size_t>(fault)];
     if (!(Chosen(options.faults, "all") ? seed % 7 == 6 : Chosen(options.faults, name))) continue;
@@ -381,6 +386,7 @@ class Run {
   ~Run() { cluster_.CrashAll(); }
 
   SimReport Execute() {
+    nemesis_.SetOffsets();
     cluster_.Start();
     if (Setup() && SafetyPhase() && HoldFaults() && Recover()) Judge();
     SimReport report;

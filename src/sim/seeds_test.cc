@@ -142,6 +142,10 @@ TEST(SimSeeds, FewEnoughForSanitizers) {
   EXPECT_EQ(RunSeeds(311, 6, {"crash", "split", "merge", "join", "decommission"}), 0);
 }
 
+TEST(SimSeeds, RealTimeOrderWithoutASetting) {
+  EXPECT_EQ(RunSeeds(38001, ScaledSeeds(12), {"offset", "split"}, {"append_ordered"}), 0);
+}
+
 TEST(SimSeeds, ClocksBeyondTheBound) {
   EXPECT_EQ(RunSeeds(1001, ScaledSeeds(40), {"jump", "skew", "crash"}, {"register"}), 0);
 }

@@ -93,6 +93,7 @@ const std::vector<std::string>& SpecialWorkloadNames() {
                                                            "sql_columns",
                                                            "sql_queue",
                                                            "sql_cron",
+                                                           "append_ordered",
                                                            "unfenced",
                                                            "keys_unchecked",
                                                            "watch_forgetful",
@@ -114,6 +115,9 @@ std::unique_ptr<Workload> MakeWorkload(std::string_view name, int keys, Workload
   if (name == "bank") return std::make_unique<BankWorkload>(keys, std::move(fail));
   if (name == "ring") return std::make_unique<RingWorkload>(keys, std::move(fail));
   if (name == "append") return std::make_unique<AppendWorkload>(keys);
+  if (name == "append_ordered") {
+    return std::make_unique<AppendWorkload>(keys, AppendWorkload::Order::kDefault);
+  }
   if (name == "append_strict" || name == "append_impatient") {
     using Order = AppendWorkload::Order;
     return std::make_unique<AppendWorkload>(

@@ -154,6 +154,13 @@ struct UsedPart {
 
 class Db;
 
+// What Commit waits for, so that transactions that begin later, on any node, are ordered after it.
+enum class RealTimeOrder : uint8_t {
+  kNone,      // for a transaction whose end no client observes
+  kOfWrites,  // its own writes
+  kOfAll,     // also the writes that it has read
+};
+
 struct TxnOptions {
   // Names the transaction to people: application name and session. Seen in other sessions' errors.
   std::string label;
@@ -173,6 +180,7 @@ struct TxnOptions {
   MemoryPool* memory = nullptr;
   // Its client's last attempt has failed, so a long read waits for distant clocks too.
   bool follows_failure = false;
+  RealTimeOrder order = RealTimeOrder::kOfWrites;
 };
 
 // One state of the map that a transaction reads.

@@ -65,6 +65,8 @@ bool ClockMonitor::ClockIsGood(int64_t monotonic_ns) {
 
 absl::Status ClockMonitor::Check(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp hybrid) {
   absl::MutexLock lock(&mu_);
+  // No ping tells that the last peer has fallen silent.
+  if (monotonic_ns - slowest_at_ns_ > kSampleLifeNs) UpdateSlowest(monotonic_ns);
   const bool was_good = std::exchange(good_, MayServe(wall_us, monotonic_ns, hybrid));
   if (good_ && !was_good) distrusted_until_ = hybrid;
   return good_ ? absl::OkStatus() : absl::UnavailableError(reason_);
@@ -203,7 +205,12 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
   const auto [it, is_first] = samples_.try_emplace(peer);
   it->second.latest = sample;
   it->second.has_replica = peer_has_replica;
-  if (is_first || !IsHeldUp(sample, it->second.precise)) it->second.precise = sample;
+  it->second.shortest_rtt_us = std::min(it->second.shortest_rtt_us, rtt_us);
+  if (is_first || !IsHeldUp(sample, it->second.precise)) {
+    it->second.precise = sample;
+    it->second.own_base_us = last_wall_us_ - last_monotonic_ns_ / 1000;
+  }
+  UpdateSlowest(now_ns);
   UpdateOffsetBound(now_ns);
   int64_t farthest_us = 0;
   for (const auto& [node, other] : samples_) {
@@ -211,6 +218,52 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
     farthest_us = std::max(farthest_us, other.precise.rtt_us);
   }
   farthest_us_.store(std::min(farthest_us, kRoundTripMaxUs), std::memory_order_relaxed);
+}
+
+// The usual round trip is taken to be symmetric. Any time beyond it, and a little for jitter, is
+// taken to be spent on the way back, which gives the latest clock that the ping allows. Otherwise
+// one congested link would look like a lagging clock, and delay every commit.
+std::optional<ClockMonitor::Estimate> ClockMonitor::EstimateOf(const Peer& peer,
+                                                               int64_t now_ns) const {
+  constexpr int64_t kJitterUs = 2'000;
+  if (now_ns - peer.latest.at_ns > kSampleLifeNs) return std::nullopt;
+  if (peer.latest.OffsetAtLeastUs() > max_offset_us_) return std::nullopt;
+  const int64_t symmetric_us = peer.shortest_rtt_us > kRoundTripMaxUs
+                                   ? 0
+                                   : std::max<int64_t>(peer.shortest_rtt_us - kJitterUs, 0);
+  const int64_t offset_us = peer.precise.offset_us + (peer.precise.rtt_us - symmetric_us) / 2;
+  return Estimate{.from_wall_us = offset_us, .from_monotonic_us = offset_us + peer.own_base_us};
+}
+
+void ClockMonitor::UpdateSlowest(int64_t now_ns) {
+  Estimate slowest;
+  for (const auto& [node, peer] : samples_) {
+    const Estimate one = EstimateOf(peer, now_ns).value_or(Estimate());
+    slowest.from_wall_us = std::min(slowest.from_wall_us, one.from_wall_us);
+    slowest.from_monotonic_us = std::min(slowest.from_monotonic_us, one.from_monotonic_us);
+  }
+  slowest_from_wall_us_ = slowest.from_wall_us;
+  slowest_from_monotonic_us_ = slowest.from_monotonic_us;
+  slowest_at_ns_ = now_ns;
+}
+
+int64_t ClockMonitor::SlowestClockUs(int64_t wall_us, int64_t monotonic_ns) const {
+  const Estimate slowest{.from_wall_us = slowest_from_wall_us_.load(),
+                         .from_monotonic_us = slowest_from_monotonic_us_.load()};
+  return slowest.At(wall_us, monotonic_ns);
+}
+
+std::vector<kv::PeerClock> ClockMonitor::PeerClocks(int64_t wall_us, int64_t monotonic_ns) const {
+  absl::MutexLock lock(&mu_);
+  std::vector<kv::PeerClock> clocks;
+  for (const auto& [node, peer] : samples_) {
+    const std::optional<Estimate> estimate = EstimateOf(peer, monotonic_ns);
+    if (!estimate.has_value()) continue;
+    clocks.push_back({.node = node,
+                      .wall_us = estimate->At(wall_us, monotonic_ns),
+                      .round_trip_us = peer.precise.rtt_us});
+  }
+  return clocks;
 }
 
 int64_t ClockMonitor::RoundTripToUs(kv::NodeId peer) const {

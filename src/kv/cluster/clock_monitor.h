@@ -38,11 +38,13 @@
 // Pure: times come in. Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -51,6 +53,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/synchronization/mutex.h"
+#include "kv/api/peer_clock.h"
 #include "kv/api/types.h"
 
 namespace steno::cluster {
@@ -103,6 +106,11 @@ class ClockMonitor {
   void SetLeads(kv::NodeId peer, bool leads);
 
   std::map<kv::NodeId, ClockSample> Samples() const;
+  // Estimates the clocks of the peers that have answered lately and may serve. The arguments are
+  // this node's clocks.
+  std::vector<kv::PeerClock> PeerClocks(int64_t wall_us, int64_t monotonic_ns) const;
+  // Returns at most the lowest of those, without a lock.
+  int64_t SlowestClockUs(int64_t wall_us, int64_t monotonic_ns) const;
   // Returns the one of `nodes` with the shortest round trip, or none if none has answered lately.
   kv::NodeId Nearest(const std::vector<kv::NodeId>& nodes, int64_t now_ns) const;
   // Whether the peer has answered lately, and as quickly as one of the same region.
@@ -136,7 +144,25 @@ class ClockMonitor {
     ClockSample latest;
     ClockSample precise;  // the latest that was not held up
     bool has_replica = false;
+    int64_t shortest_rtt_us = INT64_MAX;
+    int64_t own_base_us = 0;  // this node's wall clock minus its monotonic one, at `precise`
   };
+  // A clock, as its distance from each of this node's two. The wall clock may have stepped since
+  // the ping, and the monotonic one may have another pace, so the lower result counts.
+  struct Estimate {
+    static constexpr int64_t kNeverUs = INT64_MAX / 4;
+    int64_t from_wall_us = kNeverUs;
+    int64_t from_monotonic_us = kNeverUs;
+
+    int64_t At(int64_t wall_us, int64_t monotonic_ns) const {
+      return std::min(wall_us + from_wall_us, monotonic_ns / 1000 + from_monotonic_us);
+    }
+  };
+  std::optional<Estimate> EstimateOf(const Peer& peer, int64_t now_ns) const;
+  void UpdateSlowest(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  int64_t slowest_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  std::atomic<int64_t> slowest_from_wall_us_ = Estimate::kNeverUs;
+  std::atomic<int64_t> slowest_from_monotonic_us_ = Estimate::kNeverUs;
   std::map<kv::NodeId, Peer> samples_ ABSL_GUARDED_BY(mu_);
   std::map<kv::NodeId, int64_t> smaller_max_offsets_us_ ABSL_GUARDED_BY(mu_);
   std::set<kv::NodeId> leaders_ ABSL_GUARDED_BY(mu_);

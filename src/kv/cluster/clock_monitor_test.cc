@@ -302,6 +302,25 @@ TEST(ClockMonitor, ServesAloneAfterAWhile) {
   EXPECT_TRUE(clocks.Check(&monitor));
 }
 
+TEST(ClockMonitor, EstimatesTheSlowestClockThatMayServe) {
+  ClockMonitor monitor(kOffsetUs);
+  Clocks clocks;
+  clocks.Check(&monitor);
+  const auto lag_us = [&] {
+    return clocks.wall_us - monitor.SlowestClockUs(clocks.wall_us, clocks.ns);
+  };
+  monitor.Observe(kv::NodeId(2), -50'000, 40'000, clocks.ns);
+  EXPECT_EQ(lag_us(), 49'000);
+  monitor.Observe(kv::NodeId(3), -9'000'000, 1'000, clocks.ns);
+  monitor.Observe(kv::NodeId(4), -1'500'000, 3'000'000, clocks.ns);
+  EXPECT_EQ(lag_us(), 49'000) << "neither a wrong clock nor a one-way delay counts";
+  clocks.wall_us += 100'000;
+  EXPECT_EQ(lag_us(), 149'000);
+  clocks.Pass(2 * ClockMonitor::kSampleLifeNs);
+  clocks.Check(&monitor);
+  EXPECT_LT(lag_us(), 0);
+}
+
 TEST(ClockMonitor, OldSamplesDoNotCount) {
   ClockMonitor monitor(kOffsetUs);
   Clocks clocks;

@@ -106,6 +106,7 @@ KvResult<GetResult> Coordinator::TakeGet(const ReadView& view, const Key& key,
   auto* get = std::get_if<kv::GetReply>(reply);
   if (get == nullptr) return txn_.Fail(ReplyOfWrongKind());
   if (get->skipped) return GetResult{.skipped = true};
+  txn_.NoteSeen(get->version);
   if (!get->value.has_value() && locks_.ReliesOnPresence(key)) return txn_.Fail(ReadChanged(key));
   const bool key_share = txn_.is_weak() && options.lock == LockStrength::kKeyShare;
   const bool unlocked = options.only_presence && options.lock == LockStrength::kNone;
@@ -437,6 +438,8 @@ Task<KvResult<std::vector<ScanPage>>> Coordinator::MultiScan(std::vector<Span> s
                                           std::move(*page), options.snapshot));
   }
   txn_.NoteRead();
+  // A page does not tell when rows were deleted.
+  txn_.NoteSeen(view->time.read_ts());
   if (txn_.writes().failure()) co_return txn_.Fail(*txn_.writes().failure());
   co_return pages;
 }

@@ -46,12 +46,14 @@ GatewayDb::GatewayDb(Router* router, hlc::HybridClock* clock, Executor* executor
           {options.thresholds.unsettled_keys, options.closed_lag_us, options.round_trip_us}),
       clock_exchange_(router, clock, executor, &background_, options.peers,
                       [are_alive = options.peers_are_alive] { return !are_alive || are_alive(); }),
+      commit_wait_(&clock_exchange_, clock, &background_, options.clock_estimates),
       stale_read_time_(options.stale_read_time),
       retention_horizon_(options.retention_horizon),
       context_{.db = this,
                .router = router,
                .clock = clock,
                .clocks = &clock_exchange_,
+               .commit_wait = &commit_wait_,
                .heartbeater = &heartbeater_,
                .deadlocks = &deadlocks_,
                .guard_holds = &guard_holds_,
@@ -122,7 +124,7 @@ Task<KvResult<int64_t>> GatewayDb::AllocateIds(std::string counter, int64_t coun
                                                               count](kv::Txn* txn) {
     return AdvanceCounter(txn, key, count);
   };
-  const kv::TxnOptions options{.label = kv::kIdAllocationLabel};
+  const kv::TxnOptions options{.label = kv::kIdAllocationLabel, .order = kv::RealTimeOrder::kNone};
   const KvResult<int64_t> first = co_await kv::RunInTxn<int64_t>(
       this, options, {.repeats_ambiguous = true}, std::move(advance));
   // A commit moves the clock past its timestamp.

@@ -19,9 +19,9 @@
 #include "kv/api/export.h"
 #include "kv/api/txn.h"
 #include "kv/txn/bulk/load_splitter.h"
-#include "kv/txn/commit/clock_exchange.h"
 #include "kv/txn/commit/commit_news.h"
 #include "kv/txn/commit/commit_route.h"
+#include "kv/txn/commit/commit_wait.h"
 #include "kv/txn/commit/open_commits.h"
 #include "kv/txn/commit/settle_together.h"
 #include "kv/txn/lock/deadlock_watch.h"
@@ -43,6 +43,7 @@ struct GatewayOptions {
   // Returns whether every node of the cluster is among them, and has been heard from lately. If
   // empty, that counts as true.
   std::function<bool()> peers_are_alive = nullptr;
+  ClockEstimates clock_estimates = {};
   // See kv::Db::StaleReadTime. If empty, stale reads are as old as they may be.
   std::function<kv::Timestamp(int64_t max_staleness_us)> stale_read_time = nullptr;
   // See kv::Db::RetentionHorizon. If empty, none is known.
@@ -134,6 +135,7 @@ class GatewayDb final : public kv::Db, public kv::Exporter {
   CommitRouteCounts commit_routes_;
   SettleTogether settle_together_;
   ClockExchange clock_exchange_;
+  CommitWait commit_wait_;
   const std::function<kv::Timestamp(int64_t)> stale_read_time_;
   const std::function<kv::Timestamp(int64_t)> retention_horizon_;
   const TxnContext context_;

@@ -23,6 +23,7 @@ class ClockExchange;
 class CommitFloor;
 class CommitNews;
 class CommitRouteCounts;
+class CommitWait;
 class DeadlockWatch;
 class GapLocks;
 class LoadSplitter;
@@ -35,6 +36,7 @@ struct TxnContext {
   Router* router = nullptr;
   hlc::HybridClock* clock = nullptr;
   ClockExchange* clocks = nullptr;
+  CommitWait* commit_wait = nullptr;
   Heartbeater* heartbeater = nullptr;
   DeadlockWatch* deadlocks = nullptr;
   GuardHolds* guard_holds = nullptr;

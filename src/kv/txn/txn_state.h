@@ -7,6 +7,7 @@
 // Thread-compatible, except where it says otherwise.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <optional>
 #include <span>
@@ -67,6 +68,9 @@ class TxnState {
   int64_t locks_asked() const { return locks_asked_; }
   void NoteRead() { has_read_ = true; }
   bool has_read() const { return has_read_; }
+  // A read may have shown a version, or a deletion, with this timestamp.
+  void NoteSeen(kv::Timestamp version) { newest_seen_ = std::max(newest_seen_, version); }
+  kv::Timestamp newest_seen() const { return newest_seen_; }
   void CountCosts(const RoutedResponse& response, int64_t sent_ns, bool locks);
   void CountLocalRead() { ++costs_.requests; }
   kv::TxnCosts costs() const {
@@ -88,6 +92,7 @@ class TxnState {
   kv::TxnCosts costs_;
   int64_t locks_asked_ = 0;
   bool has_read_ = false;
+  kv::Timestamp newest_seen_;
   // The only ones that a Rollback during an operation shares with it.
   std::atomic<bool> may_hold_locks_ = false;
   std::atomic<bool> ended_ = false;

@@ -36,8 +36,7 @@ constexpr std::pair<std::string_view, std::string_view> kSessionSettingTexts[] =
      "Whether a superuser runs other roles' functions, and COPY FROM into their tables, as the "
      "owner. Only a connection's options can set it."},
     {"steno.strict",
-     "Whether a commit waits until every later transaction is ordered after it (strict "
-     "serializability)."},
+     "Whether a commit has all nodes confirm their clocks instead of estimating them."},
     {"steno.superusers_only",
      "Whether only superusers may connect to the database for which ALTER DATABASE has set it."},
 };

@@ -1,6 +1,6 @@
 // ClockExchange: what this node can find out about the clocks of all others.
 //
-// Under strict serializability, a transaction that begins after another has ended must get a higher
+// With steno.strict, a transaction that begins after another has ended must get a higher
 // timestamp, on any node. So a commit is acknowledged only once every node's clock is known to be
 // past it. Waiting for the maximum clock offset proves that. One round of messages proves it
 // sooner, because each message moves its receiver's hybrid clock; the wait is the fallback while a
@@ -47,6 +47,8 @@ class ClockExchange {
   // Gives up as soon as a node is known not to answer, and after the maximum offset at the latest.
   Task<std::optional<kv::Timestamp>> Highest();
   bool IsAlone() const { return peers_ && peers_().empty() && all_answer_(); }
+  // Returns the peer's clock, or nothing if it does not answer.
+  Task<std::optional<kv::Timestamp>> ClockOf(kv::NodeId peer);
 
  private:
   struct Round {
@@ -58,8 +60,6 @@ class ClockExchange {
     kv::Timestamp highest;
     Promise<bool> complete;
   };
-  // Returns the peer's clock, or nothing if it does not answer.
-  Task<std::optional<kv::Timestamp>> ClockOf(kv::NodeId peer);
   Task<void> AddToPoll(kv::NodeId peer, std::shared_ptr<Poll> poll);
   Task<void> Ask(kv::NodeId peer, std::shared_ptr<Round> round);
   void OnAllPast(kv::Timestamp ts) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);

@@ -11,6 +11,7 @@
 #include "kv/txn/bulk/load_splitter.h"
 #include "kv/txn/commit/anchor_choice.h"
 #include "kv/txn/commit/commit_floor.h"
+#include "kv/txn/commit/commit_wait.h"
 #include "kv/txn/commit/forwarded_update.h"
 #include "kv/txn/commit/ranged_commit.h"
 #include "kv/txn/errors.h"
@@ -104,7 +105,20 @@ Task<KvResult<bool>> Committer::FinishStatements() {
   co_return true;
 }
 
+// The locks are released before the wait, so it delays only this transaction's client.
 Task<KvResult<Timestamp>> Committer::Commit() {
+  CO_ASSIGN_OR_RETURN(const Timestamp committed_at, co_await Decide());
+  const bool has_written = facts_.was_forwarded || facts_.has_writes;
+  const kv::RealTimeOrder order = txn_.options().order;
+  if (order == kv::RealTimeOrder::kNone) co_return committed_at;
+  if (order == kv::RealTimeOrder::kOfWrites && !has_written) co_return committed_at;
+  // What a reader has seen is the same at any time from its newest version on.
+  const Timestamp at = has_written ? committed_at : txn_.newest_seen();
+  if (!context_->commit_wait->HasPassed(at)) co_await context_->commit_wait->Await(at);
+  co_return committed_at;
+}
+
+Task<KvResult<Timestamp>> Committer::Decide() {
   facts_ = {.was_forwarded = !forwarded_at_.empty(), .has_writes = !txn_.writes().empty()};
   if (ChooseRoute(facts_) == CommitRoute::kForwarded) co_return Counted(forwarded_at_);
   txn_.BeginCommit();

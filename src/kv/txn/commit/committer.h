@@ -40,6 +40,8 @@ class Committer {
   Task<kv::KvResult<std::optional<std::string>>> ForwardUpdate(kv::Key key, std::string program);
 
  private:
+  // Commit, without the wait for the clocks.
+  Task<kv::KvResult<kv::Timestamp>> Decide();
   // Takes those that the commit can prove by itself; others are left, to be proven before it.
   std::vector<kv::Guard> TakeGuardsForCommit();
   void AddSerializableReads(const std::vector<kv::Guard>& guards, kv::CommitRequest* commit);

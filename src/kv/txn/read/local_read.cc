@@ -51,6 +51,8 @@ std::optional<bool> GatewayDb::TryGet(kv::KeyView key, std::span<const kv::Guard
   }
   kv::LocalValue found{.bytes = value};
   if (!context_.local->TryRead(read, &found)) return std::nullopt;
+  // A transaction can wait for the clocks.
+  if (!commit_wait_.HasPassed(found.version)) return std::nullopt;
   return found.found;
 }
 
@@ -87,6 +89,7 @@ Task<std::optional<bool>> GatewayDb::Fetch(kv::KeyView key, std::span<const kv::
   }
   auto* const get = std::get_if<kv::GetReply>(&response->replies()[0]);
   if (get == nullptr) co_return std::nullopt;
+  if (!commit_wait_.HasPassed(get->version)) co_await commit_wait_.Await(get->version);
   if (get->value.has_value()) *value = *std::move(get->value);
   co_return get->value.has_value();
 }

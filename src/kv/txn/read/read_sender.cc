@@ -444,6 +444,7 @@ bool ReadSender::TryRead(kv::KeyView key, kv::ColumnMask columns, std::span<cons
   for (const kv::Guard& guard : all) locks_.NoteGuard(views_.current().get(), guard);
   views_.current()->AddKey(kv::Key(key), columns);
   txn_.CountLocalRead();
+  txn_.NoteSeen(value->version);
   txn_.NoteRead();
   return true;
 }

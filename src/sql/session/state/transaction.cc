@@ -94,6 +94,7 @@ SessionTxn* Transaction::BeginKvIfNeeded() {
     options.low_priority = settings_->low_priority();
     options.memory = services_->memory;
     options.follows_failure = has_failed_since_commit_;
+    options.order = kv::RealTimeOrder::kOfAll;
     options.may_keep_version = &Catalog::KeepsAccess;
     options.isolation = isolation_ = settings_->isolation();
     is_stale_ = !std::exchange(needs_present_, false) && MayReadStale();

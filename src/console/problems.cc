@@ -190,15 +190,6 @@ void FindNodeProblems(const NodeReport& node, const ClusterReport& cluster, int6
         fmt::format("has a clock offset of {:.3f} s", node.Get("steno_clock_offset_seconds")),
         "Fix time synchronization before the node stops serving");
   }
-  // Only a single node serves with such a clock. Its timestamps stay ahead meanwhile.
-  constexpr double kBehindSeconds = 60;
-  if (const double behind_s = node.Get("steno_clock_behind_seconds");
-      behind_s > kBehindSeconds && node.serves()) {
-    add(Severity::kCritical,
-        fmt::format("has a clock that is {:.0f} s behind the time that it has used", behind_s),
-        "Schedules follow that time, and no node can join. Correct the clock, "
-        "or if it is correct, run steno debug resume-time");
-  }
   if (node.Get("steno_store_disk_slow") > 0) {
     add(Severity::kWarning, "has a slow disk", "Check the disk, and what else uses it");
   }
@@ -265,10 +256,11 @@ void FindLoginRuleProblems(const std::vector<NodeReport>& nodes, std::vector<Pro
 
 void FindClockLead(const std::vector<NodeReport>& nodes, std::vector<Problem>* out) {
   if (const double lead_s = HighestOf(nodes, "steno_clock_lead_seconds"); lead_s >= 1) {
-    out->push_back(
-        {Severity::kWarning, fmt::format("Timestamps lead the clocks by {:.0f} s", lead_s),
-         "The lead shrinks by itself. Until it ends, schedules run that much earlier, and "
-         "you must add it to a date for AS OF SYSTEM TIME or a restore"});
+    out->push_back({Severity::kWarning,
+                    fmt::format("Timestamps lead the clocks by {:.0f} s", lead_s),
+                    "Check that the clocks are correct. The lead shrinks by itself. Until it ends, "
+                    "schedules run that much earlier, and "
+                    "you must add it to a date for AS OF SYSTEM TIME or a restore"});
   }
 }
 

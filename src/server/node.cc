@@ -81,8 +81,9 @@ Node::Node(NodeOptions options, NodeSeams seams)
     : options_(std::move(options)),
       seams_(std::move(seams)),
       clock_(seams_.clock, options_.max_offset_us),
-      clock_monitor_(options_.max_offset_us,
-                     [this](int64_t us) { clock_.set_offset_bound_us(us); }),
+      clock_monitor_(
+          options_.max_offset_us, [this](int64_t us) { clock_.set_offset_bound_us(us); },
+          [this](int64_t us) { clock_.set_trusted_base_us(us); }),
       relay_(MakeRelay()),
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
@@ -483,8 +484,7 @@ absl::Status Node::CheckClockBound() const {
   if (behind_us <= store::ClockBound::kAheadUsMax) return absl::OkStatus();
   return absl::UnavailableError(absl::StrCat(
       "its clock is ", behind_us / 1'000'000,
-      " s behind the time that it used before its restart, and it holds no leases until then",
-      cluster::kClocksWereAheadHint));
+      " s behind the time that it used before its restart, and it holds no leases until then"));
 }
 
 absl::Status Node::CheckPeerClocks() const {
@@ -518,20 +518,21 @@ bool Node::KnowsLeader() const {
 absl::Status Node::CheckHealth() {
   // By then a client's request has failed too.
   constexpr int64_t kUnservedNsMax = kRequestTimeoutMs * 1'000'000 + 2 * txn::kSettingsWatchNs;
-  RETURN_IF_ERROR(CheckClock());
+  // Without any peer, the missing quorum says more than the clock that nobody could confirm.
+  const absl::Status clock = CheckClock();
+  if (!clock.ok() && (KnowsLeader() || !clock_monitor_.Samples().empty())) return clock;
   if (store_->state().draining || leaving_.load()) {
     return absl::UnavailableError("the node is shutting down");
   }
   const bool knows_leader = KnowsLeader();
   const int64_t unserved_ns = seams_.clock->MonotonicNs() - served_ns_;
-  if (knows_leader && unserved_ns <= kUnservedNsMax) return migration_->CheckDone();
+  if (clock.ok() && knows_leader && unserved_ns <= kUnservedNsMax) return migration_->CheckDone();
   RETURN_IF_ERROR(CheckClockBound());
   const int64_t reached_us = store_->clock_bound().ReachedUs();
   const int64_t wall_us = clock_.clock().WallUs();
   if (store_->clock_bound().IsFarAhead(reached_us, wall_us)) {
     return absl::UnavailableError(absl::StrCat("its clock is ", (reached_us - wall_us) / 1'000'000,
-                                               " s behind the time that the cluster has used",
-                                               cluster::kClocksWereAheadHint));
+                                               " s behind the time that the cluster has used"));
   }
   const auto has_bad_clock = [](const auto& peer) {
     return peer.second.alive && peer.second.state.clock_bad && !peer.second.state.damaged;

@@ -85,15 +85,6 @@ rpc::AdminHandlers Server::Impl::MakeAdminHandlers() {
   handlers.recover = [this](rpc::RecoverStep step, auto done) {
     HandleRecover(std::move(step), std::move(done));
   };
-  handlers.resume_time = [this](auto done) {
-    Node* own;
-    {
-      absl::MutexLock lock(&mu_);
-      own = node_.get();
-    }
-    if (own == nullptr) return done(absl::UnavailableError("this node belongs to no cluster yet"));
-    own->store().ResumeTime(std::move(done));
-  };
   handlers.name_keys = [this](std::vector<kv::Key> keys, auto done) {
     HandleNameKeys(std::move(keys), std::move(done));
   };

@@ -307,15 +307,8 @@ constexpr NodeGauge kProblemGauges[] = {
     {"steno_peers_lost_entries",
      "Running peers that have lost Raft entries after acknowledging them to this node.",
      [](Node& node) { return static_cast<double>(node.store().CountPeersWithLostEntries()); }},
-    {"steno_clock_behind_seconds",
-     "How far the clock is behind the time that the node has used, beyond --max-offset.",
-     [](Node& node) {
-       const hlc::HybridClock& clock = node.clock();
-       const int64_t used_us = clock.Latest().wall_us() - clock.max_offset_us();
-       return static_cast<double>(std::max<int64_t>(used_us - clock.clock().WallUs(), 0)) / 1e6;
-     }},
     {"steno_clock_lead_seconds",
-     "By how much timestamps lead the clock after steno debug resume-time.",
+     "By how much timestamps lead the clock, because that was set back.",
      [](Node& node) { return static_cast<double>(node.clock().clock().LeadUs()) / 1e6; }},
     {"steno_unconfined_lock_timestamp_seconds",
      "When a role without access to steno.kv last took a lock without steno.lock_prefix.",

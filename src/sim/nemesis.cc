@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <utility>
 
@@ -42,11 +43,11 @@ std::vector<Fault> Weighted(const std::set<Fault>& faults) {
 
 const std::vector<std::string>& FaultNames() {
   static const auto& names = *new std::vector<std::string>{
-      "crash",    "pause",      "partition",  "oneway",    "weather",      "skew",     "jump",
-      "slowdisk", "diskfail",   "strobe",     "stalldisk", "cancel",       "swizzle",  "spread",
-      "drain",    "split",      "lose",       "join",      "decommission", "zone",     "merge",
-      "corrupt",  "fulldisk",   "link",       "ahead",     "delay",        "offset",   "region",
-      "isolate",  "regionlink", "regionskew", "alter",     "movetable",    "dropspace"};
+      "crash",    "pause",    "partition",  "oneway",     "weather",      "skew",      "jump",
+      "slowdisk", "diskfail", "strobe",     "stalldisk",  "cancel",       "swizzle",   "spread",
+      "drain",    "split",    "lose",       "join",       "decommission", "zone",      "merge",
+      "corrupt",  "fulldisk", "link",       "ahead",      "delay",        "offset",    "step",
+      "region",   "isolate",  "regionlink", "regionskew", "alter",        "movetable", "dropspace"};
   return names;
 }
 
@@ -114,7 +115,7 @@ void Nemesis::StopAll() {
   network_->UnclogAll();
   network_->SetWeather({});
   network_->EndDelays();
-  CorrectClock();
+  CorrectClocks();
   for (int n = 0; n < cluster_->size(); ++n) {
     SetDiskSpeed(n, DiskSpeed{});
     cluster_->SetDiskLevel(n, DiskLevel::kRoomy);
@@ -204,6 +205,8 @@ void Nemesis::Strike() {
       return StrikeAhead();
     case Fault::kDelay:
       return StrikeDelay();
+    case Fault::kStep:
+      return StrikeStep();
     case Fault::kOffset:
       return;
     case Fault::kJoin:
@@ -316,7 +319,7 @@ void Nemesis::StrikeWeather() {
 
 // A clock that came back from far ahead before its node had looked at it would go unnoticed.
 void Nemesis::SetSkew(int n, int64_t skew_us) {
-  if (ahead_ != n) cluster_->clock(n).SetSkewUs(skew_us);
+  if (!far_off_.contains(n)) cluster_->clock(n).SetSkewUs(skew_us);
 }
 
 void Nemesis::StrikeSkew() {
@@ -526,25 +529,37 @@ void Nemesis::StrikeDelay() {
   Later(DurationNs(3'000, 20'000), [set_delay] { set_delay(0); });
 }
 
-// Nothing can tell that a clock is wrong if two nodes agree on it, or if one needs no other.
+// The other nodes outvote this clock, so timestamps keep to true time.
 void Nemesis::StrikeAhead() {
-  static constexpr int64_t kHourUs = 3'600'000'000;
   const int victim = Victim();
   const std::optional<store::RangeStatus> first = cluster_->Status(victim);
-  if (ahead_.has_value() || !first.has_value() || first->voters < 3) return;
-  Begin(Fault::kAhead, fmt::format("clock of n{} is an hour ahead", victim + 1));
-  ahead_ = victim;
-  cluster_->clock(victim).SetSkewUs(kHourUs);
-  Later(DurationNs(500, 15'000), [this] { CorrectClock(); });
+  if (first.has_value() && first->voters >= 3) SetFarOff(Fault::kAhead, {victim});
 }
 
-void Nemesis::CorrectClock() {
-  if (!ahead_.has_value()) return;
-  const int n = *std::exchange(ahead_, std::nullopt);
-  cluster_->clock(n).SetSkewUs(0);
-  if (!cluster_->running(n)) return;
-  cluster_->Crash(n, CrashKind::kProcess);
-  cluster_->Restart(n);
+void Nemesis::StrikeStep() {
+  const std::vector<int> members = cluster_->members();
+  std::set<int> nodes(members.begin(), members.end());
+  if (rng_.Chance(1, 2)) nodes.erase(Victim());
+  SetFarOff(Fault::kStep, nodes);
+}
+
+void Nemesis::SetFarOff(Fault fault, const std::set<int>& nodes) {
+  static constexpr std::array<int64_t, 6> kSeconds = {1, 5, 20, 3'600, 86'400, 31'536'000};
+  if (!far_off_.empty()) return;
+  const int64_t far_s = kSeconds.at(rng_.Below(kSeconds.size()));
+  const int64_t skew_s = rng_.Chance(2, 3) ? far_s : -far_s;
+  far_off_ = nodes;
+  std::string names;
+  for (const int n : nodes) {
+    cluster_->clock(n).SetSkewUs(skew_s * 1'000'000);
+    names += fmt::format(" n{}", n + 1);
+  }
+  Begin(fault, fmt::format("clocks off by {} s:{}", skew_s, names));
+  Later(DurationNs(500, 15'000), [this] { CorrectClocks(); });
+}
+
+void Nemesis::CorrectClocks() {
+  for (const int n : std::exchange(far_off_, {})) cluster_->clock(n).SetSkewUs(0);
 }
 
 void Nemesis::StrikeOperation(Fault fault) {

@@ -49,9 +49,10 @@ enum class Fault {
   kCorrupt,       // one replica gets a version that the others lack
   kFullDisk,      // a disk, now and then all of them, is short of space or full
   kLink,          // one link is broken for long, in one direction or both
-  kAhead,         // a clock is an hour ahead, until it is corrected and its node restarted
+  kAhead,         // a clock is off by a second to a year, either way, until it is corrected
   kDelay,         // frames to a node, from it, or both, are late by up to seconds, for long
   kOffset,        // all clocks differ within the bound, from the start and without a step
+  kStep,          // like kAhead, but most clocks or all are off together
   // These need a cluster with regions.
   kRegion,      // all nodes of a region crash for a while, or are lost for good
   kIsolate,     // a region is cut off from the two others
@@ -124,8 +125,10 @@ class Nemesis {
   void StrikeFullDisk();
   void StrikeLink();
   void StrikeAhead();
+  void StrikeStep();
+  void SetFarOff(Fault fault, const std::set<int>& nodes);
   void StrikeDelay();
-  void CorrectClock();
+  void CorrectClocks();
   void StrikeOperation(Fault fault);
   void StrikeRegion();
   // `fault`: kIsolate or kRegionLink.
@@ -158,7 +161,7 @@ class Nemesis {
   Rng rng_;
   Operator operator_;
   bool stopped_ = false;
-  std::optional<int> ahead_;          // the node whose clock is an hour ahead
+  std::set<int> far_off_;             // the nodes whose clocks kAhead or kStep has set
   std::set<int> stalled_;             // disks that may have a write hanging
   std::map<int, uint64_t> draining_;  // nodes, in which of their lives
 };

@@ -186,9 +186,10 @@ void DrawLongFaults(const SimOptions& options, uint64_t seed, Drawn* drawn) {
     drawn->faults.insert(Fault::kDelay);
     drawn->fault_names.push_back(delay);
   }
-  if (const std::string& name = FaultNames()[static_cast<size_t>(Fault::kOffset)];
-      Chosen(options.faults, name)) {
-    drawn->faults.insert(Fault::kOffset);
+  for (const Fault fault : {Fault::kOffset, Fault::kStep}) {
+    const std::string& name = FaultNames()[static_cast<size_t>(fault)];
+    if (!Chosen(options.faults, name)) continue;
+    drawn->faults.insert(fault);
     drawn->fault_names.push_back(name);
   }
   for (const Fault fault : {Fault::kLink, Fault::kAhead}) {
@@ -525,6 +526,10 @@ class Run {
     for (std::string& what : convergence.WriteEverywhere()) Violation(std::move(what));
     network_.MendAll();
     recovery_ns_ = scheduler_.now_ns() - begin_ns;
+    const auto is_of_clocks = [](Fault one) { return one == Fault::kAhead || one == Fault::kStep; };
+    if (recovery_ns_ > 15 * kNsPerSecond && std::ranges::all_of(drawn_.faults, is_of_clocks)) {
+      Violation("the nodes did not serve within 15 s after their clocks were corrected");
+    }
     // Transactions that queue for a lock end one at a time, and each replay takes about 20 round
     // trips.
     constexpr int64_t kQueueRoundTrips = 300;

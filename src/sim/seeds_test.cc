@@ -146,6 +146,12 @@ TEST(SimSeeds, RealTimeOrderWithoutASetting) {
   EXPECT_EQ(RunSeeds(38001, ScaledSeeds(12), {"offset", "split"}, {"append_ordered"}), 0);
 }
 
+TEST(SimSeeds, ClocksThatAreFarOffAndComeBack) {
+  const Names workloads = {"register", "append_strict"};
+  EXPECT_EQ(RunSeeds(38101, ScaledSeeds(8), {"ahead", "step"}, workloads), 0);
+  EXPECT_EQ(RunSeeds(38201, ScaledSeeds(8), {"ahead", "step", "delay", "crash"}, workloads), 0);
+}
+
 TEST(SimSeeds, ClocksBeyondTheBound) {
   EXPECT_EQ(RunSeeds(1001, ScaledSeeds(40), {"jump", "skew", "crash"}, {"register"}), 0);
 }

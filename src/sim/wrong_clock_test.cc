@@ -1,8 +1,8 @@
-// A clock that is wrong while its node hears no peer does not stop the other nodes later.
+// Once the clocks are correct, every node serves again without a command or a restart.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,16 +25,10 @@ class WrongClock : public ThreeNodesTest {
     Wait(kNsPerSecond);
   }
 
-  void Restart(int n) {
-    cluster_.Crash(n, CrashKind::kProcess);
-    cluster_.Restart(n);
-  }
-
   // With the leaseholder down, the next one needs the vote of the node whose clock was wrong.
   void CorrectAndFailOver() {
     cluster_.clock(wrong_).SetSkewUs(0);
     network_.MendAll();
-    Restart(wrong_);
     Wait(5 * kNsPerSecond);
     const int leaseholder = Leaseholder();
     cluster_.Crash(leaseholder, CrashKind::kProcess);
@@ -71,16 +65,6 @@ class CorrectedClock : public ThreeNodesTest {
   void SetClocks(const std::vector<int>& nodes, int64_t skew_us) {
     for (const int n : nodes) cluster_.clock(n).SetSkewUs(skew_us);
     Wait(15 * kNsPerSecond);
-  }
-
-  // Returns why it was refused, if it was.
-  std::string ResumeTime(int n) {
-    std::optional<absl::Status> status;
-    cluster_.node(n).store().ResumeTime(
-        [&status](const absl::StatusOr<int64_t>& lead_us) { status = lead_us.status(); });
-    while (!status.has_value()) scheduler_.RunNext();
-    Wait(8 * kNsPerSecond);
-    return std::string(status->message());
   }
 
   int64_t LeadUs(int n) { return cluster_.node(n).clock().clock().LeadUs(); }
@@ -132,90 +116,87 @@ TEST_F(CorrectedClock, LeadsAgainAfterARestart) {
   EXPECT_EQ(Sql(1, "TABLE t"), "7");
 }
 
-TEST_F(CorrectedClock, IsReportedIfAllNodesHadTrustedIt) {
-  for (const int n : cluster_.members()) cluster_.clock(n).SetSkewUs(kDayUs);
-  Wait(10 * kNsPerSecond);
-  cluster_.CrashAll();
-  for (const int n : cluster_.members()) {
-    cluster_.clock(n).SetSkewUs(0);
-    cluster_.Restart(n);
+TEST_F(CorrectedClock, ServesAfterEachClockWasBrieflyWrong) {
+  for (const int64_t skew_us : {kDayUs, -kDayUs}) {
+    for (const int n : cluster_.members()) {
+      cluster_.clock(n).SetSkewUs(skew_us);
+      Wait(1'500 * kNsPerMs);
+      cluster_.clock(n).SetSkewUs(0);
+      Wait(3 * kNsPerSecond);
+      Write(n);
+    }
   }
-  Wait(5 * kNsPerSecond);
-  EXPECT_FALSE(cluster_.node(0).CheckRecovered().ok());
-  const std::string reason(cluster_.node(0).CheckHealth().message());
-  EXPECT_NE(reason.find("behind the time"), std::string::npos) << reason;
+  ExpectAllServe();
+  for (const int n : cluster_.members()) EXPECT_EQ(LeadUs(n), 0);
+}
+
+TEST_F(CorrectedClock, TakesNoLeadFromANodeThatStartedAhead) {
+  cluster_.Crash(2, CrashKind::kProcess);
+  cluster_.clock(2).SetSkewUs(kDayUs);
+  cluster_.Restart(2);
+  Wait(15 * kNsPerSecond);
+  SetClocks({2}, 0);
+  ExpectAllServe();
+  for (const int n : cluster_.members()) EXPECT_EQ(LeadUs(n), 0);
 }
 
 TEST_F(CorrectedClock, ServesOnceAllAreAheadAgain) {
-  Sql(0, "CREATE TABLE t AS SELECT 7 AS n");
   SetClocks({0, 1}, kDayUs);
-  EXPECT_EQ(Sql(0, "UPDATE t SET n = n + 1"), "UPDATE 1");
+  Write(0);
   SetClocks({0, 1}, 0);
-  for (const int n : cluster_.members()) {
-    const std::string reason(cluster_.node(n).CheckHealth().message());
-    EXPECT_NE(reason.find("clock"), std::string::npos) << reason;
-  }
   SetClocks({0, 1, 2}, kDayUs);
-  EXPECT_EQ(Sql(2, "UPDATE t SET n = n + 1 RETURNING n"), "9");
+  ExpectAllServe();
+  EXPECT_EQ(LeadUs(0), 0);
 }
 
-TEST_F(CorrectedClock, ResumesTimeAfterMostWereAhead) {
+TEST_F(CorrectedClock, ServesAfterMostWereAhead) {
   Write(0);
   SetClocks({0, 1}, kDayUs);
   Write(0);
   SetClocks({0, 1}, 0);
-  for (const int n : cluster_.members()) {
-    const std::string reason(cluster_.node(n).CheckHealth().message());
-    EXPECT_NE(reason.find("steno debug resume-time"), std::string::npos) << reason;
-  }
-  // Through the node whose clock was always right.
-  EXPECT_EQ(ResumeTime(2), "");
   ExpectAllServe();
   const int64_t lead_us = LeadUs(0);
   EXPECT_NEAR(static_cast<double>(lead_us), static_cast<double>(kDayUs), 20e6);
-  EXPECT_NE(ResumeTime(0), "");
   RestartAll();
   ExpectAllServe();
   EXPECT_LT(LeadUs(0), lead_us);
 }
 
-TEST_F(CorrectedClock, ResumesTimeWhileANodeIsDown) {
+TEST_F(CorrectedClock, ServesWhileANodeIsDown) {
   SetClocks({0, 1, 2}, kDayUs);
   Write(0);
   cluster_.CrashAll();
   for (const int n : cluster_.members()) cluster_.clock(n).SetSkewUs(0);
   for (const int n : {0, 1}) cluster_.Restart(n);
-  Wait(5 * kNsPerSecond);
-  EXPECT_EQ(ResumeTime(1), "");
+  Wait(15 * kNsPerSecond);
   Write(0);
   cluster_.Restart(2);
-  Wait(5 * kNsPerSecond);
+  Wait(8 * kNsPerSecond);
   ExpectAllServe();
 }
 
+TEST_F(CorrectedClock, KeepsNoLeadAfterAllWereBehind) {
+  Write(0);
+  SetClocks({0, 1, 2}, -kDayUs);
+  ExpectAllServe();
+  RestartAll();
+  ExpectAllServe();
+  SetClocks({0, 1, 2}, 0);
+  ExpectAllServe();
+  EXPECT_EQ(LeadUs(0), 0);
+}
+
 TEST_F(CorrectedClock, LosesItsLeadWithoutAnOutage) {
-  SetClocks({0, 1, 2}, 30'000'000);
+  SetClocks({0, 1, 2}, 8'000'000);
   Write(0);
   SetClocks({0, 1, 2}, 0);
-  EXPECT_EQ(ResumeTime(0), "");
-  const int64_t end_us = cluster_.node(0).clock().clock().end_us();
-  SetClocks({0, 1, 2}, end_us - cluster_.clock(0).WallUs() - 18'000'000);
   EXPECT_GT(LeadUs(0), 0);
+  Wait(std::max<int64_t>(LeadUs(0) * 16'000 - 3 * kNsPerSecond, 0));
   for (int second = 0; second < 6; ++second) {
     ExpectAllServe();
     Wait(kNsPerSecond);
   }
   EXPECT_EQ(LeadUs(0), 0);
-}
-
-TEST_F(CorrectedClock, TakesNoLeadFromOneWrongClock) {
-  EXPECT_NE(ResumeTime(0).find("no time that is far ahead"), std::string::npos);
-  SetClocks({2}, -kDayUs);
-  EXPECT_NE(ResumeTime(2).find("not confirmed"), std::string::npos);
-  SetClocks({2}, kDayUs);
-  SetClocks({2}, 0);
-  EXPECT_NE(ResumeTime(2).find("restart it"), std::string::npos);
-  for (const int n : cluster_.members()) EXPECT_EQ(LeadUs(n), 0);
 }
 
 TEST_F(CorrectedClock, MakesTheOthersReadyAgain) {
@@ -234,11 +215,10 @@ class SingleNodeClock : public CorrectedClock {
       : CorrectedClock(ClusterOptions{.nodes = 1, .tuning = {}, .segment_bytes = 1 << 20}) {}
 };
 
-TEST_F(SingleNodeClock, ResumesTime) {
+TEST_F(SingleNodeClock, TakesALead) {
   SetClocks({0}, kDayUs);
   Write(0);
   SetClocks({0}, 0);
-  EXPECT_EQ(ResumeTime(0), "");
   RestartAll();
   ExpectAllServe();
   // Other nodes would accept its timestamps.
@@ -256,7 +236,7 @@ TEST_F(SingleNodeClock, LetsTimePassWhileItIsBehind) {
     const auto watched = Start(0, "SELECT count(*) FROM steno.watch('/', 1, wait => '3 s')");
     Wait(10 * kNsPerSecond);
     EXPECT_EQ(*watched, "0");
-    EXPECT_NEAR(static_cast<double>(now_us() - before_us), 9.7e6, 0.25e6);
+    EXPECT_NEAR(static_cast<double>(now_us() - before_us), 9.4e6, 0.25e6);
     Write(0);
   }
   // The clock was wrong, and its correction leaves nothing behind.

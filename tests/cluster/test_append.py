@@ -126,7 +126,7 @@ class AppendTest(unittest.TestCase):
         machines = self.start()
         clients = [self.start_client(node, n * 1_000_000) for n, node in enumerate(machines, 1)]
         self.strike(machines)
-        self.assertIn("the clock jumped by", machines[2].log_text())
+        self.assertIn("the clock has jumped", machines[2].log_text())
         for client in clients:
             assert client.stdin is not None
             client.stdin.close()

@@ -1,34 +1,15 @@
 """What the cluster reports if its machines break their promises, and that the remedies work."""
 
 import shutil
-import subprocess
 import time
 import unittest
-import urllib.error
-import urllib.request
 
 from clocks import control_clocks
 from harness import cluster as c
 
 
-def complaint(node: c.Node) -> str:
-    """The reason for which /health fails, if it does."""
-    try:
-        urllib.request.urlopen(f"http://127.0.0.1:{node.http_port}/health", timeout=10).close()
-    except urllib.error.HTTPError as error:
-        return error.read().decode()
-    except OSError:
-        pass
-    return ""
-
-
 def has_problem(node: c.Node, words: str) -> bool:
     return words in node.sql("SELECT problem FROM steno.node_problems")
-
-
-def resume_time(cluster: c.Cluster) -> subprocess.CompletedProcess:
-    return subprocess.run([c.binary(), "debug", "resume-time", "--insecure",
-                           f"--host={cluster.nodes[0].rpc}"], capture_output=True, text=True)
 
 
 class BrokenAssumptionsTest(unittest.TestCase):
@@ -67,12 +48,10 @@ class BrokenAssumptionsTest(unittest.TestCase):
         c.wait_until(cluster.whole, 120, "all replicas exist")
         set_clocks(0)
         for node in cluster.nodes:
-            c.wait_until(lambda node=node: "resume-time" in complaint(node), 60, "/health has the hint")
-        c.wait_until(lambda: "now lead the clocks" in resume_time(cluster).stdout, 60, "time is resumed")
+            c.wait_until(lambda node=node: node.metric("steno_clock_lead_seconds") > 3000, 60, "time leads")
         for node in cluster.nodes:
             cluster.wait_serving(node)
             self.assertEqual("1", node.sql("UPDATE t SET i = 1 RETURNING i").split()[0])
-        self.assertEqual(1, resume_time(cluster).returncode)
         self.assertAlmostEqual(time.time(), float(cluster.sql("SELECT extract(epoch FROM now())")), delta=600)
         c.wait_until(lambda: has_problem(cluster.nodes[0], "Timestamps lead"), 60, "the lead is reported")
 
@@ -82,18 +61,17 @@ class BrokenAssumptionsTest(unittest.TestCase):
 
         def is_reported() -> bool:
             try:
-                return has_problem(node, "behind the time")
+                return has_problem(node, "Timestamps lead")
             except c.SqlError:  # for two seconds after a step of the clock
                 return False
 
         set_clocks = control_clocks(cluster)
         set_clocks(3600)
         cluster.start()
-        self.assertFalse(has_problem(node, "behind the time"))
+        self.assertFalse(has_problem(node, "Timestamps lead"))
         set_clocks(0)
         c.wait_until(is_reported, 60, "the clock is reported", interval_s=0.5)
-        self.assertIn("now lead the clocks", resume_time(cluster).stdout)
-        self.assertEqual(0, node.metric("steno_clock_behind_seconds"))
+        self.assertEqual("1", node.sql("CREATE TABLE t AS SELECT 1; TABLE t").split()[-1])
 
     def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))

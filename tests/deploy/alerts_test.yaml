@@ -177,7 +177,7 @@ tests:
       - {series: 'steno_disk_size_bytes{instance="a"}', values: 100x40}
       - {series: 'steno_clock_offset_seconds{instance="a"}', values: 0.3x40}
       - {series: 'steno_clock_offset_max_seconds{instance="a"}', values: 0.5x40}
-      - {series: 'steno_clock_behind_seconds{instance="a"}', values: 3600x40}
+      - {series: 'steno_clock_lead_seconds{instance="a"}', values: 3600x40}
     alert_rule_test:
       - eval_time: 10m
         alertname: StenoDiskFills

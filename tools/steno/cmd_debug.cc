@@ -8,7 +8,6 @@ void AddDebugCommand(CLI::App& app, int* exit_code) {
   debug->require_subcommand(1);
   AddDebugBundleCommand(*debug, exit_code);
   AddDebugRecoverCommand(*debug, exit_code);
-  AddDebugResumeTimeCommand(*debug, exit_code);
 }
 
 }  // namespace steno::tool

@@ -70,7 +70,6 @@ void AddClusterCommand(CLI::App& app, int* exit_code);
 void AddDebugCommand(CLI::App& app, int* exit_code);
 void AddDebugBundleCommand(CLI::App& debug, int* exit_code);
 void AddDebugRecoverCommand(CLI::App& debug, int* exit_code);
-void AddDebugResumeTimeCommand(CLI::App& debug, int* exit_code);
 void AddDemoCommand(CLI::App& app, int* exit_code);
 void AddSimCommand(CLI::App& app, int* exit_code);
 void AddCertCommand(CLI::App& app, int* exit_code);

@@ -139,7 +139,7 @@ groups:
         annotations:
           summary: "The clocks of {{ $labels.instance }} and another node are {{ $value }} s apart"
       - alert: StenoClockBehind
-        expr: steno_clock_behind_seconds > 60
+        expr: steno_clock_lead_seconds > 60
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -5,9 +5,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "kv/hlc/cluster_clock.h"
 
 namespace steno::cluster {
 namespace {
+
+constexpr char kJumpedReason[] = "the clock has jumped, and no other node has confirmed it yet";
 
 // Whether the sample took clearly longer than a recent one, and allows the same offset.
 bool IsHeldUp(const ClockSample& sample, const ClockSample& earlier) {
@@ -30,36 +33,53 @@ struct ClockVotes {
 
 }  // namespace
 
+void ClockMonitor::OnStart(int64_t used_us, int64_t monotonic_ns) {
+  absl::MutexLock lock(&mu_);
+  is_self_sufficient_ = false;
+  on_trusted_base_(trusted_base_us_ = used_us - monotonic_ns / 1000);
+}
+
 void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
   if (!started_) started_at_ns_ = monotonic_ns;
   if (std::exchange(started_, true)) {
-    // Drift between two looks is far below the threshold, so what is left is a jump. Looks are
-    // compared pairwise, with the error of one pair bounded by the drift over it.
-    const int64_t moved_us = wall_us - last_wall_us_;
-    const int64_t passed_us = (monotonic_ns - last_monotonic_ns_) / 1000;
-    const int64_t drift_us = passed_us / 20;
-    if (std::abs(moved_us - passed_us) > max_offset_us_ / 2 + drift_us) {
+    // A time server slews both clocks alike, so what is left is a jump, or the pace of the floor.
+    const int64_t passed_us = monotonic_ns / 1000 - last_monotonic_ns_ / 1000;
+    const int64_t step_us = wall_us - last_wall_us_ - passed_us;
+    const int64_t loss_us = passed_us / hlc::ClusterClock::kLossDivisor;
+    // Like the floor, a time that is not trusted must not gain on real time.
+    if (!good_) trusted_base_us_ -= loss_us;
+    if (step_us > max_offset_us_ / 2 || -step_us > max_offset_us_ / 2 + loss_us) {
       jumped_at_ns_ = std::max<int64_t>(monotonic_ns, 1);
-      samples_.clear();  // they speak of the clock before the jump
+      for (auto& [node, peer] : samples_) peer.is_outdated = true;
+      is_new_ = true;
       confirmed_ = false;
-      // The node may accept the jump before a slow link has delivered the next sample.
-      if (heard_) on_offset_bound_(offset_bound_us_ += std::abs(moved_us - passed_us));
-      reason_ = absl::StrCat("the clock jumped by ", (moved_us - passed_us) / 1000, " ms");
     }
   }
   last_wall_us_ = wall_us;
   last_monotonic_ns_ = monotonic_ns;
 }
 
+bool ClockMonitor::HearsNoPeer(int64_t now_ns) const {
+  return std::ranges::all_of(samples_, [now_ns](const auto& entry) {
+    return now_ns - entry.second.latest.at_ns > kSampleLifeNs;
+  });
+}
+
+// It waits for the peers that still answer, because their samples set the offset bound.
+bool ClockMonitor::MayVouchForItself(int64_t now_ns) const {
+  if (!is_self_sufficient_) return false;
+  if (has_peers_ && !heard_ && now_ns - started_at_ns_ < kAloneNs) return false;
+  if (jumped_at_ns_ != 0 && now_ns - jumped_at_ns_ < kSettleNs) return false;
+  return std::ranges::none_of(samples_, [now_ns](const auto& entry) {
+    return entry.second.is_outdated && now_ns - entry.second.latest.at_ns <= kSampleLifeNs;
+  });
+}
+
 bool ClockMonitor::ClockIsGood(int64_t monotonic_ns) {
   if (!PeersAgree(monotonic_ns)) return false;
-  if (jumped_at_ns_ != 0) {
-    const bool vouched = !samples_.empty();
-    if (!vouched && monotonic_ns - jumped_at_ns_ < kSettleNs) return false;
-    jumped_at_ns_ = 0;
-  }
-  if (!has_peers_ || heard_ || monotonic_ns - started_at_ns_ >= kAloneNs) return true;
-  reason_ = "no other node has confirmed the clock yet";
+  if (is_new_ && (confirmed() || MayVouchForItself(monotonic_ns))) is_new_ = false;
+  if (!is_new_) return true;
+  reason_ = jumped_at_ns_ != 0 ? kJumpedReason : "no other node has confirmed the clock yet";
   return false;
 }
 
@@ -67,8 +87,18 @@ absl::Status ClockMonitor::Check(int64_t wall_us, int64_t monotonic_ns, kv::Time
   absl::MutexLock lock(&mu_);
   // No ping tells that the last peer has fallen silent.
   if (monotonic_ns - slowest_at_ns_ > kSampleLifeNs) UpdateSlowest(monotonic_ns);
+  if (offset_bound_us_ > max_offset_us_ && is_self_sufficient_ && HearsNoPeer(monotonic_ns)) {
+    on_offset_bound_(offset_bound_us_ = max_offset_us_);
+    has_narrowed_ = true;
+  }
   const bool was_good = std::exchange(good_, MayServe(wall_us, monotonic_ns, hybrid));
-  if (good_ && !was_good) distrusted_until_ = hybrid;
+  if (good_) trusted_base_us_ = wall_us - monotonic_ns / 1000;
+  // Another thread may have taken a timestamp of the held time since `hybrid` was read.
+  if (good_ && !was_good) {
+    distrusted_until_ =
+        std::max({distrusted_until_, hybrid, kv::Timestamp::FromWall(wall_us).Prev()});
+  }
+  on_trusted_base_(trusted_base_us_);
   return good_ ? absl::OkStatus() : absl::UnavailableError(reason_);
 }
 
@@ -80,15 +110,14 @@ kv::Timestamp ClockMonitor::distrusted_until() const {
 bool ClockMonitor::MayServe(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp hybrid) {
   NoticeJump(wall_us, monotonic_ns);
   if (!ClockIsGood(monotonic_ns)) {
-    bad_until_us_ = std::max(bad_until_us_, hybrid.wall_us());
+    used_until_us_ = std::max(used_until_us_, hybrid.wall_us());
     return false;
   }
-  if (wall_us >= bad_until_us_) {
-    bad_until_us_ = 0;
+  if (wall_us >= used_until_us_) {
+    used_until_us_ = 0;
   } else if (has_peers_ || heard_) {
-    reason_ =
-        absl::StrCat("the clock is ", (bad_until_us_ - wall_us) / 1000,
-                     " ms behind the time that was used while it was wrong", kClocksWereAheadHint);
+    reason_ = absl::StrCat("the clock is ", (used_until_us_ - wall_us) / 1000,
+                           " ms behind the time that was used before it was set back");
     return false;
   }
   reason_.clear();
@@ -98,11 +127,6 @@ bool ClockMonitor::MayServe(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp
 void ClockMonitor::ExpectPeers() {
   absl::MutexLock lock(&mu_);
   has_peers_ = true;
-}
-
-void ClockMonitor::AcceptBadTimeIfAlone() {
-  absl::MutexLock lock(&mu_);
-  if (!has_peers_ && !heard_) bad_until_us_ = 0;
 }
 
 void ClockMonitor::SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us) {
@@ -138,12 +162,13 @@ void ClockMonitor::UpdateOffsetBound(int64_t now_ns) {
     if (!is_fresh(peer)) continue;
     const ClockSample& sample = peer.latest;
     // This node refuses the answers of a leader that is provably further ahead.
-    if (leaders_.contains(node) && sample.OffsetAtLeastUs() <= max_offset_us_) {
+    if (!peer.is_outdated && leaders_.contains(node) &&
+        sample.OffsetAtLeastUs() <= max_offset_us_) {
       bound_us = std::max(bound_us, sample.OffsetAtMostUs());
     }
     if (knows_data_nodes && !peer.has_replica) continue;
     ++voting_peers;
-    if (sample.OffsetAtLeastUs() <= AllowedOffsetUs(node)) {
+    if (!peer.is_outdated && sample.OffsetAtLeastUs() <= AllowedOffsetUs(node)) {
       agreeing_us.push_back(sample.OffsetAtMostUs());
     }
   }
@@ -157,6 +182,8 @@ void ClockMonitor::UpdateOffsetBound(int64_t now_ns) {
     const int64_t farthest_us = agreeing_us[std::min(peers_in_majority, agreeing_us.size()) - 1];
     bound_us = std::max(bound_us, farthest_us + max_offset_us_ / 2);
   }
+  // Transactions that began without peers have too narrow an interval. The next Check ends them.
+  if (std::exchange(has_narrowed_, false) && bound_us > max_offset_us_) good_ = false;
   on_offset_bound_(offset_bound_us_ = bound_us);
 }
 
@@ -176,11 +203,12 @@ bool ClockMonitor::PeersAgree(int64_t now_ns) {
     const int64_t allowed_us = AllowedOffsetUs(node);
     const int64_t at_least_us = peer.latest.OffsetAtLeastUs();
     const int64_t at_most_us = precise.OffsetAtMostUs();
-    const bool is_off =
-        at_least_us > allowed_us || (precise.rtt_us <= allowed_us && at_most_us > allowed_us);
+    // Otherwise the first peer to answer after a jump would be a majority.
+    const bool is_off = peer.is_outdated || at_least_us > allowed_us ||
+                        (precise.rtt_us <= allowed_us && at_most_us > allowed_us);
     all.Add(is_off);
     if (peer.has_replica) with_data.Add(is_off);
-    if (!is_off) continue;
+    if (!is_off || peer.is_outdated) continue;
     worst_us = std::max(worst_us, at_most_us);
     exceeded_us = std::min(exceeded_us, allowed_us);
   }
@@ -191,6 +219,10 @@ bool ClockMonitor::PeersAgree(int64_t now_ns) {
   const bool confirms = with_data.peers > 0 ? agree : most_agree;
   if (all.peers > 0 && confirmed() != confirms) confirmed_ = confirms;
   if (agree) return true;
+  if (worst_us == 0) {
+    reason_ = kJumpedReason;
+    return false;
+  }
   reason_ = absl::StrCat("the clock is off by up to ", worst_us / 1000, " ms from ", all.off,
                          " of ", all.peers, " peers; at most ", exceeded_us / 1000,
                          " ms, half of --max-offset, are allowed");
@@ -206,7 +238,8 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
   it->second.latest = sample;
   it->second.has_replica = peer_has_replica;
   it->second.shortest_rtt_us = std::min(it->second.shortest_rtt_us, rtt_us);
-  if (is_first || !IsHeldUp(sample, it->second.precise)) {
+  const bool was_outdated = std::exchange(it->second.is_outdated, false);
+  if (is_first || was_outdated || !IsHeldUp(sample, it->second.precise)) {
     it->second.precise = sample;
     it->second.own_base_us = last_wall_us_ - last_monotonic_ns_ / 1000;
   }
@@ -226,7 +259,7 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
 std::optional<ClockMonitor::Estimate> ClockMonitor::EstimateOf(const Peer& peer,
                                                                int64_t now_ns) const {
   constexpr int64_t kJitterUs = 2'000;
-  if (now_ns - peer.latest.at_ns > kSampleLifeNs) return std::nullopt;
+  if (peer.is_outdated || now_ns - peer.latest.at_ns > kSampleLifeNs) return std::nullopt;
   if (peer.latest.OffsetAtLeastUs() > max_offset_us_) return std::nullopt;
   const int64_t symmetric_us = peer.shortest_rtt_us > kRoundTripMaxUs
                                    ? 0

@@ -5,8 +5,7 @@
 //
 //   jumps    the wall clock must advance as the monotonic clock does. A jump by more than half of
 //            max_offset is seen at the next look, before any request is served with it.
-//   start    a node that knows of others serves only once one of them has answered a ping, or none
-//            has for kAloneNs: its clock may have gone wrong while it was down.
+//   start    its clock may have gone wrong while it was down, so a start counts as a jump.
 //   peers    pings measure the offset to each peer, to within half of the round trip, and that
 //            error counts against this node. Off by more than half of max_offset from more than
 //            half of the peers that answered lately: it is this clock that is wrong. Two nodes that
@@ -24,16 +23,13 @@
 //
 // While the verdict is bad the node serves nothing that relies on its clock: it gives leadership
 // away, does not campaign, begins no transaction; it goes on to replicate, and comes back by itself
-// once enough peers agree with its clock again. Without peers (a single node) only jumps count, and
-// a jump is accepted after kSettleNs, when transactions begun before it are over.
+// once enough peers agree with its clock again. After a jump, that takes new pings. Only a
+// self-sufficient node needs none: it accepts a jump after kSettleNs, when transactions begun
+// before it are over.
 //
-// Coming back takes one thing more: the hybrid clock has followed the bad clock, and never goes
-// back. Until the wall clock has passed what was given out meanwhile, the node would write above
-// the uncertainty interval of every reader, whose stale reads nobody would notice. (A clock that
-// was an hour ahead keeps its node from serving for an hour; the others serve meanwhile.)
-//
-// A clock that is accepted for lack of peers is not confirmed. It must not extend a lease that
-// other nodes inherit: they would wait for that time.
+// Meanwhile the hybrid clock follows no step ahead (HybridClock::TrustedUs). But it is ahead of a
+// clock that has stepped back. Until the wall clock has passed it, the node would write above the
+// uncertainty interval of every reader, so it waits. StoreHealth ends a long wait (ADR 38).
 //
 // Pure: times come in. Thread-safe.
 #pragma once
@@ -58,10 +54,6 @@
 
 namespace steno::cluster {
 
-// Stored timestamps cannot move back, and consistent reads need clocks that have passed them.
-inline constexpr char kClocksWereAheadHint[] =
-    ". If most nodes say so and their clocks are correct now, run `steno debug resume-time`";
-
 struct ClockSample {
   int64_t offset_us = 0;  // peer's wall clock minus this node's
   int64_t rtt_us = 0;
@@ -74,14 +66,21 @@ struct ClockSample {
 
 class ClockMonitor {
  public:
-  // `on_offset_bound` gets each new offset bound in microseconds, before any Check relies on it. It
-  // must not call the monitor.
+  // `on_offset_bound` gets each new offset bound in microseconds, before any Check relies on it.
+  // `on_trusted_base` gets the argument of HybridClock::set_trusted_base_us. Neither may call the
+  // monitor.
   explicit ClockMonitor(
-      int64_t max_offset_us, std::function<void(int64_t)> on_offset_bound = [](int64_t) {})
+      int64_t max_offset_us, std::function<void(int64_t)> on_offset_bound = [](int64_t) {},
+      std::function<void(int64_t)> on_trusted_base = [](int64_t) {})
       : max_offset_us_(max_offset_us),
         on_offset_bound_(std::move(on_offset_bound)),
+        on_trusted_base_(std::move(on_trusted_base)),
         offset_bound_us_(max_offset_us) {}
 
+  // A store has been opened. Until the clock is trusted, timestamps continue from `used_us`.
+  void OnStart(int64_t used_us, int64_t monotonic_ns);
+  // Whether the node is the only voter of the first range, so that it may have no peer to ask.
+  void SetSelfSufficient(bool is_self_sufficient) { is_self_sufficient_ = is_self_sufficient; }
   // A look at both clocks: detects jumps. Call it before relying on the clock.
   // OK if the clock may be relied on now, else Unavailable with the reason.
   // `hybrid`: the highest time that the node's hybrid clock has given out or taken in.
@@ -94,9 +93,6 @@ class ClockMonitor {
   bool confirmed() const { return confirmed_.load(std::memory_order_relaxed); }
   // There are other nodes, which are pinged.
   void ExpectPeers();
-  // For a single node, which goes on serving from the time that its bad clock has reached. Any
-  // other node may only have started before its peers, and must not pass that time on to them.
-  void AcceptBadTimeIfAlone();
   // A ping was answered.
   void Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns,
                bool peer_has_replica = true);
@@ -125,7 +121,7 @@ class ClockMonitor {
   // Samples older than this count no more.
   static constexpr int64_t kSampleLifeNs = 5'000'000'000;
   static constexpr int64_t kSettleNs = 2'000'000'000;
-  // Without any answer for so long after the start the node counts as the only one.
+  // A self-sufficient node waits so long after its start for an answer of its peers.
   static constexpr int64_t kAloneNs = 10'000'000'000;
 
  private:
@@ -133,17 +129,21 @@ class ClockMonitor {
   bool MayServe(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp hybrid)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   bool ClockIsGood(int64_t monotonic_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
+  bool MayVouchForItself(int64_t now_ns) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  bool HearsNoPeer(int64_t now_ns) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
   bool PeersAgree(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   int64_t AllowedOffsetUs(kv::NodeId peer) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
   void UpdateOffsetBound(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
 
   const int64_t max_offset_us_;
   const std::function<void(int64_t)> on_offset_bound_;
+  const std::function<void(int64_t)> on_trusted_base_;
   mutable absl::Mutex mu_;
   struct Peer {
     ClockSample latest;
     ClockSample precise;  // the latest that was not held up
     bool has_replica = false;
+    bool is_outdated = false;  // by a jump of this clock
     int64_t shortest_rtt_us = INT64_MAX;
     int64_t own_base_us = 0;  // this node's wall clock minus its monotonic one, at `precise`
   };
@@ -168,6 +168,12 @@ class ClockMonitor {
   std::set<kv::NodeId> leaders_ ABSL_GUARDED_BY(mu_);
   int64_t offset_bound_us_ ABSL_GUARDED_BY(mu_);
   std::atomic<bool> has_replica_ = false;
+  std::atomic<bool> is_self_sufficient_ = true;
+  // Since the start or the last jump, nothing has vouched for the clock.
+  bool is_new_ ABSL_GUARDED_BY(mu_) = true;
+  // The offset bound was reset for lack of peers.
+  bool has_narrowed_ ABSL_GUARDED_BY(mu_) = false;
+  int64_t trusted_base_us_ ABSL_GUARDED_BY(mu_) = 0;
   std::atomic<int64_t> farthest_us_ = 0;
   std::atomic<bool> confirmed_ = false;
   bool started_ ABSL_GUARDED_BY(mu_) = false;
@@ -177,10 +183,10 @@ class ClockMonitor {
   bool good_ ABSL_GUARDED_BY(mu_) = false;
   kv::Timestamp distrusted_until_ ABSL_GUARDED_BY(mu_);
   // The hybrid clock when the clock was last bad.
-  int64_t bad_until_us_ ABSL_GUARDED_BY(mu_) = 0;
+  int64_t used_until_us_ ABSL_GUARDED_BY(mu_) = 0;
   int64_t last_wall_us_ ABSL_GUARDED_BY(mu_) = 0;
   int64_t last_monotonic_ns_ ABSL_GUARDED_BY(mu_) = 0;
-  // Monotonic time of the last jump that no later sample has vouched for; 0: none.
+  // Monotonic time of the last jump; 0: none.
   int64_t jumped_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
   std::string reason_ ABSL_GUARDED_BY(mu_);  // why the clock is not good
 };

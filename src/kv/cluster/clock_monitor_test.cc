@@ -72,14 +72,29 @@ TEST_F(OffsetBound, CoversALeaderBehindASlowLink) {
   EXPECT_EQ(bound_ms_, 500) << "its answers are refused";
 }
 
-TEST_F(OffsetBound, CoversAJumpThatIsAcceptedWithoutASample) {
-  Pong(2, 0, 2);
+TEST_F(OffsetBound, NarrowsAtANodeThatServesAlone) {
+  Pong(2, 900, 800);
   EXPECT_TRUE(clocks_.Check(&monitor_));
-  clocks_.wall_us -= 3'000'000;
-  EXPECT_FALSE(clocks_.Check(&monitor_));
-  clocks_.Pass(ClockMonitor::kSettleNs);
+  clocks_.Pass(2 * ClockMonitor::kSampleLifeNs);
   EXPECT_TRUE(clocks_.Check(&monitor_));
-  EXPECT_EQ(bound_ms_, 3500);
+  EXPECT_EQ(bound_ms_, 500);
+  Pong(2, 900, 800);
+  EXPECT_TRUE(clocks_.Check(&monitor_));
+  EXPECT_EQ(bound_ms_, 900 + 250);
+  EXPECT_EQ(monitor_.distrusted_until().Next().wall_us(), clocks_.wall_us);
+}
+
+TEST(ClockMonitor, AJumpNeedsAMajorityOfThePeersThatAnsweredBefore) {
+  ClockMonitor monitor(kOffsetUs);
+  Clocks clocks;
+  for (const uint32_t node : {2U, 3U, 4U, 5U}) monitor.Observe(kv::NodeId(node), 0, 0, clocks.ns);
+  EXPECT_TRUE(clocks.Check(&monitor));
+  clocks.wall_us += 60'000'000;
+  for (const uint32_t node : {2U, 3U}) {
+    EXPECT_FALSE(clocks.Check(&monitor));
+    monitor.Observe(kv::NodeId(node), 0, 0, clocks.ns);
+  }
+  EXPECT_TRUE(clocks.Check(&monitor));
 }
 
 TEST(ClockMonitor, NodesWithoutDataOnlyBreakATie) {
@@ -196,17 +211,18 @@ TEST(ClockMonitor, TwoThatServeAreNeverFurtherApartThanTheBound) {
 TEST(ClockMonitor, DistrustsWhatWasGivenOutWhileTheClockWasBadWhoeverLooked) {
   ClockMonitor monitor(kOffsetUs);
   Clocks clocks;
-  clocks.hybrid_us = 10;
+  const int64_t began_us = clocks.wall_us;
+  clocks.hybrid_us = began_us + 10;
   EXPECT_TRUE(clocks.Check(&monitor));
-  clocks.hybrid_us = 20;
+  clocks.hybrid_us = began_us + 20;
   EXPECT_TRUE(clocks.Check(&monitor));
-  EXPECT_EQ(monitor.distrusted_until().wall_us(), 10);
+  EXPECT_EQ(monitor.distrusted_until().wall_us(), began_us + 10);
   clocks.wall_us -= 10'000'000;
   EXPECT_FALSE(clocks.Check(&monitor));
-  clocks.hybrid_us = 30;
+  clocks.hybrid_us = began_us + 30;
   clocks.Pass(ClockMonitor::kSettleNs);
   EXPECT_TRUE(clocks.Check(&monitor));
-  EXPECT_EQ(monitor.distrusted_until().wall_us(), 30);
+  EXPECT_EQ(monitor.distrusted_until().wall_us(), began_us + 30);
 }
 
 TEST(ClockMonitor, AJumpIsSeenAtTheNextLookAndVouchedForByPeers) {
@@ -233,21 +249,18 @@ TEST(ClockMonitor, ASingleNodeAcceptsAJumpAfterAWhile) {
 }
 
 TEST(ClockMonitor, RemembersABadTimeUntilPeersAppear) {
-  for (const bool is_single_node : {false, true}) {
-    ClockMonitor monitor(kOffsetUs);
-    Clocks clocks;
-    clocks.hybrid_us = clocks.wall_us;
-    EXPECT_TRUE(clocks.Check(&monitor));
-    clocks.wall_us -= 60'000'000;
-    EXPECT_FALSE(clocks.Check(&monitor));
-    clocks.Pass(ClockMonitor::kSettleNs);
-    EXPECT_TRUE(clocks.Check(&monitor));
-    if (is_single_node) monitor.AcceptBadTimeIfAlone();
-    monitor.Observe(kv::NodeId(2), 0, 100, clocks.ns);
-    EXPECT_EQ(clocks.Check(&monitor), is_single_node);
-    clocks.Pass(60 * kSecondNs);
-    EXPECT_TRUE(clocks.Check(&monitor));
-  }
+  ClockMonitor monitor(kOffsetUs);
+  Clocks clocks;
+  clocks.hybrid_us = clocks.wall_us;
+  EXPECT_TRUE(clocks.Check(&monitor));
+  clocks.wall_us -= 60'000'000;
+  EXPECT_FALSE(clocks.Check(&monitor));
+  clocks.Pass(ClockMonitor::kSettleNs);
+  EXPECT_TRUE(clocks.Check(&monitor));
+  monitor.Observe(kv::NodeId(2), 0, 100, clocks.ns);
+  EXPECT_FALSE(clocks.Check(&monitor));
+  clocks.Pass(60 * kSecondNs);
+  EXPECT_TRUE(clocks.Check(&monitor));
 }
 
 TEST(ClockMonitor, ComesBackWhenTheClockDoes) {
@@ -293,12 +306,15 @@ TEST(ClockMonitor, ServesNothingUntilAPeerHasConfirmedItsClock) {
   EXPECT_TRUE(clocks.Check(&monitor));
 }
 
-TEST(ClockMonitor, ServesAloneAfterAWhile) {
+TEST(ClockMonitor, ServesAloneAfterAWhileOnlyIfItIsSelfSufficient) {
   ClockMonitor monitor(kOffsetUs);
-  monitor.ExpectPeers();
   Clocks clocks;
+  monitor.OnStart(0, clocks.ns);
+  monitor.ExpectPeers();
   EXPECT_FALSE(clocks.Check(&monitor));
   clocks.Pass(ClockMonitor::kAloneNs);
+  EXPECT_FALSE(clocks.Check(&monitor));
+  monitor.SetSelfSufficient(true);
   EXPECT_TRUE(clocks.Check(&monitor));
 }
 

@@ -1,22 +1,29 @@
 #include "kv/hlc/hybrid_clock.h"
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "absl/strings/str_cat.h"
 
 namespace steno::hlc {
 
 Timestamp HybridClock::Now() {
-  return NextAt(clock_.WallUs());
+  return NextAt(TrustedUs());
+}
+
+int64_t HybridClock::TrustedUs() const {
+  // In this order, so that a thread that is suspended in between sees no step.
+  const int64_t wall_us = clock_.WallUs();
+  const int64_t expected_us =
+      clock_.MonotonicNs() / 1000 + trusted_base_us_.load(std::memory_order_acquire);
+  return wall_us - expected_us <= max_offset_us_ / 2 ? wall_us : std::max<int64_t>(expected_us, 0);
 }
 
 int64_t HybridClock::TimeOfDayUs() {
-  const int64_t wall_us = clock_.WallUs();
-  const int64_t hybrid_us = NextAt(wall_us).wall_us();
-  if (hybrid_us - wall_us <= max_offset_us_) return clock_.ToMachineUs(hybrid_us);
-  // The thread may only have been suspended since it read the clock.
-  const int64_t later_us = clock_.WallUs();
-  return clock_.ToMachineUs(hybrid_us - later_us <= max_offset_us_ ? hybrid_us : later_us);
+  const int64_t hybrid_us = Now().wall_us();
+  const int64_t machine_us = clock_.MachineUs();
+  const bool is_near = std::abs(hybrid_us - machine_us) <= max_offset_us_;
+  return is_near && clock_.FloorUs() <= machine_us ? hybrid_us : machine_us;
 }
 
 Timestamp HybridClock::NextAt(int64_t wall_us) {

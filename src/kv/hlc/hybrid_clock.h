@@ -1,6 +1,6 @@
 // HybridClock: a node's source of timestamps.
 //
-//   Now()      > every timestamp given out or taken in before, and >= the wall clock
+//   Now()      > every timestamp given out or taken in before, and >= TrustedUs()
 //   Update(t)  after it, Now() > t: what a message carries happened before what follows it
 //
 // So if A happened before B (same node, or through a chain of messages), A's timestamp is lower,
@@ -13,16 +13,18 @@
 // The store persists an upper bound ahead of time (kv/store/clock_bound.h), gives out nothing above
 // it, and on start waits until the clock has passed it.
 //
-// The wall clock is the machine's plus the cluster's lead, if it has one (leading_clock.h).
+// The wall clock is the cluster's (cluster_clock.h). Timestamps do not follow a step ahead until
+// ClockMonitor trusts it, because they could never come back.
 //
 // Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 
 #include "absl/status/status.h"
-#include "kv/hlc/leading_clock.h"
+#include "kv/hlc/cluster_clock.h"
 #include "kv/hlc/timestamp.h"
 #include "runtime/clock.h"
 
@@ -38,8 +40,15 @@ class HybridClock {
       : clock_(clock), max_offset_us_(max_offset_us), offset_bound_us_(max_offset_us) {}
 
   Timestamp Now();
-  // The wall time of Now(), or of the wall clock if that is more than max_offset behind it.
-  // It excludes the lead.
+  // No less than Now() and the wall clock, trusted or not. Later timestamps may be lower.
+  Timestamp NowOrWall() { return std::max(Now(), Timestamp::FromWall(clock_.WallUs())); }
+  // The wall clock. If that is ahead of the last trusted time, continued on the monotonic clock, by
+  // more than half of max_offset, it returns that time instead.
+  int64_t TrustedUs() const;
+  // That time is the monotonic clock plus `us`. Until the first call every wall clock is trusted.
+  void set_trusted_base_us(int64_t us) { trusted_base_us_.store(us, std::memory_order_release); }
+  // The wall time of Now(), or the machine's if the two are more than max_offset apart, or the
+  // cluster's clock leads it.
   int64_t TimeOfDayUs();
   // OutOfRange, and no effect, if `remote` is ahead of this node's wall clock by more than
   // max_offset.
@@ -56,16 +65,17 @@ class HybridClock {
   // slow links keep this node from proving that bound. Uncertainty intervals have this length.
   int64_t offset_bound_us() const { return offset_bound_us_.load(std::memory_order_acquire); }
   void set_offset_bound_us(int64_t us) { offset_bound_us_.store(us, std::memory_order_release); }
-  const LeadingClock& clock() const { return clock_; }
-  // See LeadingClock::Extend. To everything else it is a step of the wall clock.
-  bool ExtendLead(int64_t end_us) { return clock_.Extend(end_us); }
+  const ClusterClock& clock() const { return clock_; }
+  // See ClusterClock. To everything else it is a step of the wall clock.
+  void RaiseFloor(int64_t floor_us) { clock_.RaiseFloor(floor_us); }
 
  private:
   Timestamp NextAt(int64_t wall_us);
 
-  LeadingClock clock_;
+  ClusterClock clock_;
   const int64_t max_offset_us_;
   std::atomic<int64_t> offset_bound_us_;
+  std::atomic<int64_t> trusted_base_us_ = INT64_MAX / 2;
   std::atomic<uint64_t> latest_ = 0;
 };
 

@@ -16,17 +16,27 @@ namespace {
 TEST(HybridClock, ALeadShrinksToNothingAndLeavesTheTimeOfDayAlone) {
   ManualClock machine(1'000'000);
   HybridClock clock(&machine, 500'000);
-  const int64_t end_us = LeadingClock::EndOfLead(1'000'000, 3'000'000);
-  EXPECT_TRUE(clock.ExtendLead(end_us));
-  EXPECT_FALSE(clock.ExtendLead(end_us - 1));
+  clock.RaiseFloor(3'000'000);
+  clock.RaiseFloor(2'000'000);
   EXPECT_EQ(clock.Now().wall_us(), 3'000'000);
   EXPECT_EQ(clock.TimeOfDayUs(), 1'000'000);
-  machine.Advance(32'000'000'000);
-  EXPECT_EQ(clock.Now().wall_us(), 34'000'000);
-  EXPECT_EQ(clock.TimeOfDayUs(), 33'000'000);
-  machine.Advance(40'000'000'000);
+  machine.Advance(16'000'000'000);
+  EXPECT_EQ(clock.Now().wall_us(), 18'000'000);
+  EXPECT_EQ(clock.TimeOfDayUs(), 17'000'000);
+  machine.Advance(56'000'000'000);
   EXPECT_EQ(clock.Now().wall_us(), 73'000'000);
   EXPECT_EQ(clock.TimeOfDayUs(), 73'000'000);
+}
+
+TEST(HybridClock, FollowsAStepAheadOnlyOnceItIsTrusted) {
+  ManualClock machine(1'000'000);
+  HybridClock clock(&machine, 500'000);
+  clock.set_trusted_base_us(1'000'000);
+  machine.JumpWall(60'000'000);
+  machine.Advance(1'000'000'000);
+  EXPECT_EQ(clock.Now().wall_us(), 2'000'000);
+  clock.set_trusted_base_us(61'000'000);
+  EXPECT_EQ(clock.Now().wall_us(), 62'000'000);
 }
 
 TEST(Timestamp, PartsAndOrder) {

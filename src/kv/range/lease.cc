@@ -48,7 +48,7 @@ kv::Timestamp Lease::ServedUntil() const {
 }
 
 uint64_t Lease::Extended(uint64_t current, const hlc::HybridClock& clock, int64_t spare_us) {
-  const int64_t wall_us = std::max(clock.Latest().wall_us(), clock.clock().WallUs());
+  const int64_t wall_us = std::max(clock.Latest().wall_us(), clock.TrustedUs());
   const int64_t needed_us = wall_us + clock.max_offset_us() + spare_us;
   if (kv::Timestamp(current).wall_us() >= needed_us) return current;
   // All ranges at the same time, so that one write of the log does for them.

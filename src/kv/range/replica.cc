@@ -36,7 +36,7 @@ void Replica::LoadState(Inherited* inherited) {
 
 void Replica::BoundIndexWrites() {
   // No leader has written above what it had promised, nor above what a good clock may show now.
-  const kv::Timestamp shown = options_.clock->Now().Plus(options_.clock->max_offset_us());
+  const kv::Timestamp shown = options_.clock->NowOrWall().Plus(options_.clock->max_offset_us());
   const kv::Timestamp promised(raft_.lease_until());
   state_.cache().index_writes().Begin(std::max(shown, promised));
 }

@@ -6,7 +6,6 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "kv/range/lease.h"
 
 namespace steno::store {
 namespace {
@@ -22,6 +21,7 @@ ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log,
   if (!state.has_value() || !state->hard_state.has_value()) return;
   ByteReader in(*state->hard_state);
   uint64_t raw;
+  // Release 0.5 may have stored it. The bound is then far ahead, which raises the floor instead.
   uint64_t lead_end_us = 0;
   CHECK(in.U64(&raw) && (in.empty() || in.U64(&previous_lease_)) &&
         (in.empty() || in.U64(&lead_end_us)) && in.empty())
@@ -29,7 +29,6 @@ ClockBound::ClockBound(hlc::HybridClock* clock, const storage::RaftLog* log,
   previous_ = written_ = durable_ = hlc::Timestamp(raw);
   written_lease_ = durable_lease_ = previous_lease_;
   NoteReached(std::max(written_, hlc::Timestamp(written_lease_)));
-  clock_->ExtendLead(static_cast<int64_t>(lead_end_us));
 }
 
 void ClockBound::NoteReached(hlc::Timestamp time) {
@@ -55,12 +54,6 @@ int64_t ClockBound::BehindUs() const {
   return std::max<int64_t>(previous_.wall_us() - now_us, 0);
 }
 
-void ClockBound::SkipAhead() {
-  const hlc::Timestamp leased =
-      previous_.Plus(clock_->max_offset_us() + range::Lease::kSpareUs + range::Lease::kStepUs);
-  clock_->Forward(std::max(leased, hlc::Timestamp(previous_lease_)));
-}
-
 int64_t ClockBound::WriteLatencyNs() const {
   if (written_ <= durable_) return took_ns_;
   return std::max(took_ns_, clock_->clock().MonotonicNs() - under_way_since_ns_);
@@ -73,7 +66,7 @@ int64_t ClockBound::AheadUs() const {
 
 void ClockBound::Maintain(LogPipeline* pipeline, bool syncs_anyway) {
   if (previous_ <= clock_->Latest()) has_passed_previous_ = true;
-  const int64_t wall_us = std::max(clock_->Latest().wall_us(), clock_->clock().WallUs());
+  const int64_t wall_us = std::max(clock_->Latest().wall_us(), clock_->TrustedUs());
   const int64_t ahead_us = AheadUs();
   const int64_t gain_us_min = syncs_anyway ? kGainUsMin : kAheadUs - kLeftUsMin;
   if (written_.wall_us() - wall_us >= ahead_us - gain_us_min) return;
@@ -102,9 +95,7 @@ void ClockBound::Write(LogPipeline* pipeline) {
   NoteReached(std::max(written_, hlc::Timestamp(written_lease_)));
   ByteWriter w;
   w.U64(written_.raw());
-  const bool leads = clock_->clock().LeadUs() > 0;
-  if (written_lease_ != 0 || leads) w.U64(written_lease_);
-  if (leads) w.U64(static_cast<uint64_t>(clock_->clock().end_us()));
+  if (written_lease_ != 0) w.U64(written_lease_);
   pipeline->batch().SetHardState(kPseudoRange, w.str());
 }
 

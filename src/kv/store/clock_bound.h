@@ -9,8 +9,7 @@
 // The bound does not follow a clock that cannot be trusted. The store serves nothing then, so there
 // is nothing to protect, and a restart with a corrected clock need not wait.
 //
-// The same record holds the highest lease_until of quiescent ranges (quiescer.h), and the end of
-// the clock's lead while it has one.
+// The same record holds the highest lease_until of quiescent ranges (quiescer.h).
 // Thread-compatible; shards only call the const methods.
 #pragma once
 
@@ -42,6 +41,8 @@ class ClockBound {
   absl::Status Check() const;
   // How far the clock is behind the bound of the previous life; 0 if it is not. Thread-safe.
   int64_t BehindUs() const;
+  // The bound of the previous life; empty in a new store.
+  hlc::Timestamp previous() const { return previous_; }
   // The highest time that a trusted clock has reached or leased, by this record and by NoteReached.
   // Thread-safe.
   int64_t ReachedUs() const { return reached_us_.load(std::memory_order_relaxed); }
@@ -49,9 +50,6 @@ class ClockBound {
   // Whether no correct clock can have reached or leased `reached_us` when it shows `wall_us`.
   // Thread-safe.
   bool IsFarAhead(int64_t reached_us, int64_t wall_us) const;
-  // Moves the hybrid clock past everything that the previous life has used or leased. Only for a
-  // node without peers: they would refuse its timestamps.
-  void SkipAhead();
   // Raises the bound in the gathering batch where it is due, or where that is worth it and the
   // batch `syncs_anyway`.
   void Maintain(LogPipeline* pipeline, bool syncs_anyway = false);

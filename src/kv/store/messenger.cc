@@ -81,6 +81,14 @@ kv::BatchResponse Refused(std::string why) {
   return {.result = kv::Refusal(kv::Unavailable{std::move(why)})};
 }
 
+// Release 0.5 adds a lead to its clock that shrinks at 1/32 until `end_us`. Returns the time that
+// a peer with such a lead has shown, as far as this machine's clock supports it; 0 without a lead.
+int64_t FloorOfOldLead(int64_t end_us, int64_t peer_wall_us, int64_t machine_us) {
+  constexpr int64_t kLeadDivisor = 32;
+  if (end_us <= machine_us) return 0;
+  return std::min(peer_wall_us, machine_us + (end_us - machine_us) / kLeadDivisor);
+}
+
 bool IsFrameOf(Kind kind, std::string_view frame) {
   return frame.size() > 1 && static_cast<uint8_t>(frame[1]) == kind;
 }
@@ -473,6 +481,9 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
+  const int64_t floor_us = FloorOfOldLead(peer.lead_end_us, static_cast<int64_t>(peer_wall_us),
+                                          clock_->clock().MachineUs());
+  if (floor_us > 0) clock_->RaiseFloor(floor_us);
   peer.last_heard_ns = now_ns;
   peer.unanswered_pings = 0;
   NoteRoundTrip(rtt_us, &peer);
@@ -502,8 +513,7 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   std::string_view region;
   uint8_t long_keys_full;
   if (!in.Varint(&max_offset_us) || !in.Varint(&lead_end_us) || !in.String(&region) ||
-      !in.U8(&long_keys_full) ||
-      lead_end_us > static_cast<uint64_t>(hlc::LeadingClock::kEndUsMax)) {
+      !in.U8(&long_keys_full) || lead_end_us > INT64_MAX / 2) {
     return false;
   }
   // Release 0.5 sends no more, and later releases may add fields.
@@ -511,17 +521,18 @@ bool Messenger::OnReadsFrom(kv::NodeId from, std::string_view body) {
   if (!in.empty() && !ReadSlowLinks(&in, &slow_links)) return false;
   uint64_t writers_from = reads_from;
   if (!in.empty() && !in.U64(&writers_from)) return false;
+  uint64_t floor_us = 0;
+  if (!in.empty() && !in.Varint(&floor_us)) return false;
+  if (std::cmp_greater(floor_us, kv::Timestamp::Max().wall_us())) return false;
   clock_monitor_->SetMaxOffsetOf(from, static_cast<int64_t>(max_offset_us));
   clock_monitor_->SetLeads(from, burden > 0);
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
-  if (clock_->ExtendLead(static_cast<int64_t>(lead_end_us)) && clock_->clock().LeadUs() > 0) {
-    LOG_WARN("messenger: timestamps now lead the clock, as on another node node={} lead_s={}",
-             from.value(), clock_->clock().LeadUs() / 1'000'000);
-  }
+  if (floor_us > 0) clock_->RaiseFloor(static_cast<int64_t>(floor_us));
   NoteFormat(from, format);
   PeerStatus& peer = peers_[from];
   NoteSign(&peer);
+  peer.lead_end_us = static_cast<int64_t>(lead_end_us);
   peer.long_keys_full = long_keys_full != 0;
   peer.slow_links = std::move(slow_links);
   peer.region = region;
@@ -585,11 +596,12 @@ void Messenger::Heartbeat() {
       reads.Varint(leads.load);
       reads.Varint(static_cast<uint64_t>(kNewestFormat));
       reads.Varint(static_cast<uint64_t>(clock_->max_offset_us()));
-      reads.Varint(static_cast<uint64_t>(clock_->clock().end_us()));
+      reads.Varint(0);  // no lead of release 0.5
       reads.String(region_);
       reads.U8(state.long_keys_full ? 1 : 0);
       WriteSlowLinks(peers_, &reads);
       reads.U64(writers_from.raw());
+      reads.Varint(static_cast<uint64_t>(clock_->clock().FloorUs()));
       frames.emplace_back(peer, reads.Take());
     }
     for (const auto& [peer, ids] : served_.UnderWay()) {

@@ -139,6 +139,7 @@ struct PeerStatus {
   // It can follow if the cluster is finalized. False for a node of the previous release.
   bool reads_newest_format = false;
   std::optional<cluster::Share> leads;  // as it said last
+  int64_t lead_end_us = 0;              // of the clock lead of release 0.5
   bool long_keys_full = false;          // see storage::Engine::TakesLongKeys
   // It sheds its leases, or may not persist its vote before an election times out.
   bool declines_leases = false;

@@ -91,10 +91,6 @@ void Store::Drain() {
   });
 }
 
-void Store::ResumeTime(std::function<void(absl::StatusOr<int64_t>)> done) {
-  strand_.Dispatch([this, done = std::move(done)] { done(health_.ResumeTime()); });
-}
-
 void Store::WhenDrained(Work done) {
   strand_.Dispatch([this, done = std::move(done)]() mutable {
     const bool leads = std::ranges::any_of(replicas_.all(), [](const range::Replica* replica) {

@@ -87,9 +87,6 @@ class Store {
   void ForceCommit(kv::RangeId range, std::function<void(absl::Status)> done);
   void Adopt(std::vector<range::RangeDescriptor> pieces, std::function<void(absl::Status)> done);
 
-  // See StoreHealth. Calls `done` on the strand.
-  void ResumeTime(std::function<void(absl::StatusOr<int64_t>)> done);
-
   // Frees the range's replica, with work in flight or not. Its data and its log stay on disk, so
   // the next start loads it again.
   void RemoveReplica(kv::RangeId range);

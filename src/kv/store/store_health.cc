@@ -1,7 +1,6 @@
 #include "kv/store/store_health.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
@@ -16,8 +15,10 @@ StoreHealth::StoreHealth(const StoreOptions* options, Strand* strand, const Repl
       replicas_(*replicas),
       clock_bound_(options_.clock, options_.log, [this] { return CheckClock().ok(); }),
       disk_space_(options_.free_bytes, options_.reserve_bytes),
-      damage_watch_(options_.engine, options_.background, strand, options_.lost_replica.valid()),
-      clock_polled_ns_(options_.clock->clock().MonotonicNs()) {}
+      damage_watch_(options_.engine, options_.background, strand, options_.lost_replica.valid()) {
+  options_.clock_monitor->OnStart(clock_bound_.previous().wall_us(),
+                                  options_.clock->clock().MonotonicNs());
+}
 
 void StoreHealth::PollDamage(int64_t now_ns) {
   damage_watch_.Poll(now_ns);
@@ -48,64 +49,42 @@ absl::Status StoreHealth::CheckClock() const {
 }
 
 void StoreHealth::PollClock() {
-  // A shorter wait is better than timestamps that are ahead for many times as long.
-  constexpr int64_t kWaitUsMax = 60'000'000;
-  const int64_t now_ns = options_.clock->clock().MonotonicNs();
-  const int64_t passed_us = (now_ns - std::exchange(clock_polled_ns_, now_ns)) / 1000;
+  for (const range::Replica* replica : replicas_.awake()) {
+    clock_bound_.NoteReached(kv::Timestamp(replica->raft().lease_until()));
+  }
   const range::Replica* const first = replicas_.Find(kFirstRange);
-  // So that a node whose own clock was always right can tell why the range is not served.
-  if (first != nullptr) clock_bound_.NoteReached(kv::Timestamp(first->raft().lease_until()));
   // After a start the descriptor may be outdated, until the log is applied.
   is_self_sufficient_ = first != nullptr && cluster::CountVoters(first->descriptor()) == 1 &&
                         first->raft().conf().IsVoter(first->id()) &&
                         (is_self_sufficient_ || first->raft().applied() >= first->raft().commit());
-  if (!is_self_sufficient_ || first->descriptor().replicas.size() > 1) return;
-  options_.clock_monitor->AcceptBadTimeIfAlone();
-  KeepTimePassing(passed_us);
-  if (clock_bound_.BehindUs() <= kWaitUsMax || !options_.messenger->Peers().empty()) return;
-  LOG_WARN(
-      "store: the clock is behind the time used before the restart. If it is correct, run `steno "
-      "debug resume-time` before you add nodes behind_s={}",
-      clock_bound_.BehindUs() / 1'000'000);
-  clock_bound_.SkipAhead();
+  options_.clock_monitor->SetSelfSufficient(is_self_sufficient_);
+  // The hybrid clock follows only a clock that has been checked.
+  CheckClock().IgnoreError();
+  RaiseFloorIfBehind();
 }
 
-// Unlike a lead, this never gains on real time. So if it is the wall clock that is wrong, its
-// correction finds no timestamp of the future.
-void StoreHealth::KeepTimePassing(int64_t passed_us) {
-  constexpr int64_t kStandstillUsMax = 2'000'000;
+void StoreHealth::RaiseFloorIfBehind() {
+  // A short wait is better than timestamps that are ahead for 16 times as long.
+  constexpr int64_t kWaitUsMax = 3'000'000;
   hlc::HybridClock& clock = *options_.clock;
   const int64_t used_us = clock.Latest().wall_us();
-  const int64_t ahead_us = used_us - clock.clock().WallUs();
-  if (ahead_us <= clock.max_offset_us() + kStandstillUsMax) return;
-  if (!options_.messenger->Peers().empty()) return;
-  // Slower than the wall clock, so that this catches up.
-  const int64_t step_us = passed_us - passed_us / hlc::LeadingClock::kDurationFactor;
-  clock.Forward(kv::Timestamp::FromWall(used_us + step_us));
-}
-
-absl::StatusOr<int64_t> StoreHealth::ResumeTime() {
-  const hlc::LeadingClock& clock = options_.clock->clock();
-  const int64_t machine_us = clock.MachineUs();
+  const int64_t reached_us = clock_bound_.ReachedUs();
+  const int64_t wall_us = clock.clock().WallUs();
+  const bool is_behind = used_us - wall_us > kWaitUsMax + clock.max_offset_us() ||
+                         clock_bound_.IsFarAhead(reached_us, wall_us);
+  if (!is_behind) return;
   // After the clock was read, so that a jump before that has withdrawn the confirmation.
   CheckClock().IgnoreError();
-  if (!is_self_sufficient_ && !IsClockConfirmed()) {
-    return absl::FailedPreconditionError(
-        "the other nodes have not confirmed this node's clock: correct all clocks first");
-  }
-  for (const range::Replica* replica : replicas_.all()) {
-    clock_bound_.NoteReached(kv::Timestamp(replica->raft().lease_until()));
-  }
-  // Not the hybrid clock, which also follows a wrong clock that nobody has trusted.
-  const int64_t reached_us = clock_bound_.ReachedUs();
-  if (!clock_bound_.IsFarAhead(reached_us, clock.FromMachineUs(machine_us))) {
-    return absl::FailedPreconditionError(
-        "this node has stored no time that is far ahead of its clock. If it waits for its clock "
-        "all the same, restart it");
-  }
-  options_.clock->ExtendLead(hlc::LeadingClock::EndOfLead(machine_us, reached_us));
-  LOG_WARN("store: timestamps now lead the clock lead_s={}", clock.LeadUs() / 1'000'000);
-  return clock.LeadUs();
+  if (!is_self_sufficient_ && !IsClockConfirmed()) return;
+  // A node of release 0.5 would not follow, and could no longer serve.
+  const auto is_old = [](const auto& peer) {
+    return peer.second.alive && !peer.second.reads_newest_format;
+  };
+  if (std::ranges::any_of(options_.messenger->Peers(), is_old)) return;
+  // The bound was written ahead of time. That part is waited for, or each restart would gain it.
+  clock.RaiseFloor(std::max(used_us, reached_us - ClockBound::kAheadUs));
+  LOG_WARN("store: the clock is behind the time that was used, so timestamps lead it lead_s={}",
+           clock.clock().LeadUs() / 1'000'000);
 }
 
 bool StoreHealth::IsClockConfirmed() const {

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "absl/base/thread_annotations.h"
-#include "absl/status/statusor.h"
+#include "absl/status/status.h"
 #include "absl/synchronization/mutex.h"
 #include "kv/store/clock_bound.h"
 #include "kv/store/damage_watch.h"
@@ -28,10 +28,8 @@ class StoreHealth {
   absl::Status CheckWriting(range::Footprint footprint) const;
   // OK if the clock is good, and the other nodes have confirmed it where they are needed.
   absl::Status CheckClock() const;
+  // Each tick. Raises the floor of a confirmed clock that is far behind the stored timestamps.
   void PollClock();
-  // Gives the clock the lead that takes it past every time that this store has used or leased, and
-  // returns its size in microseconds. The other nodes learn it from this one (ADR 31).
-  absl::StatusOr<int64_t> ResumeTime();
   void PollDamage(int64_t now_ns);
   // Logs when the disk fills up or has space again.
   void PollDiskSpace();
@@ -55,8 +53,7 @@ class StoreHealth {
   bool draining() const { return draining_; }
 
  private:
-  // Moves on a hybrid clock that is far ahead of the wall clock, and would stand still.
-  void KeepTimePassing(int64_t passed_us);
+  void RaiseFloorIfBehind();
 
   const StoreOptions& options_;
   const ReplicaSet& replicas_;
@@ -68,7 +65,6 @@ class StoreHealth {
   bool has_only_copy_ = false;
   // Whether this node is the only voter of the first range, so that it may have no peer to ask.
   bool is_self_sufficient_ = false;
-  int64_t clock_polled_ns_;
   bool draining_ = false;
   mutable absl::Mutex mu_;
   std::set<kv::NodeId> peers_with_lost_entries_ ABSL_GUARDED_BY(mu_);

@@ -90,9 +90,9 @@ TEST(Store, ServesOnlyAboveTheTimeOfItsFormerLife) {
   ASSERT_TRUE(group.Put("a", "1"));
   group.CutPower(1);
   // The machine comes back with a clock that is behind.
-  group.time().clock().JumpWall(-20'000'000);
+  group.time().clock().JumpWall(-8'000'000);
   group.Start(1);
-  group.time().Run(15'000);
+  group.time().Run(5'000);
   const auto refused = group.Execute(1, {9, 9}, kv::GetRequest{.key = "a"});
   ASSERT_TRUE(refused.has_value());
   EXPECT_FALSE(refused->ok());

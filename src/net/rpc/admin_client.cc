@@ -129,15 +129,6 @@ absl::Status AdminClient::Recover(const RecoverStep& step) {
   return Explain(rep_->stub->Recover(&context, request, &response));
 }
 
-absl::StatusOr<int64_t> AdminClient::ResumeTime() {
-  grpc::ClientContext context;
-  rep_->SetDeadline(&context);
-  v1::ResumeTimeResponse response;
-  const grpc::Status status = rep_->stub->ResumeTime(&context, v1::ResumeTimeRequest(), &response);
-  if (!status.ok()) return Explain(status);
-  return response.lead_us();
-}
-
 absl::StatusOr<std::vector<std::string>> AdminClient::NameKeys(const std::vector<kv::Key>& keys) {
   grpc::ClientContext context;
   rep_->SetDeadline(&context);

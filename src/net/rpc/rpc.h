@@ -157,8 +157,6 @@ struct AdminHandlers {
   std::function<void(Done<StatusReport>)> status;
   std::function<void(kv::NodeId, bool cancel, std::function<void(absl::Status)>)> decommission;
   std::function<void(RecoverStep, std::function<void(absl::Status)>)> recover;
-  // Answers with the lead in microseconds.
-  std::function<void(Done<int64_t>)> resume_time;
   std::function<void(std::vector<kv::Key>, Done<std::vector<std::string>>)> name_keys;
   std::function<void(ExportQuery, Done<ExportAnswer>)> export_page;
   std::function<void(int64_t age_us, Done<kv::Timestamp>)> retention_horizon;
@@ -205,8 +203,6 @@ class AdminClient {
   absl::StatusOr<StatusReport> Status();
   absl::Status Decommission(kv::NodeId node, bool cancel = false);
   absl::Status Recover(const RecoverStep& step);
-  // Returns by how many microseconds timestamps now lead the clocks.
-  absl::StatusOr<int64_t> ResumeTime();
   absl::StatusOr<std::vector<std::string>> NameKeys(const std::vector<kv::Key>& keys);
   absl::StatusOr<ExportAnswer> Export(const ExportQuery& query);
   // See kv::Db::RetentionHorizon.

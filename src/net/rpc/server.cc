@@ -150,17 +150,6 @@ class AdminService : public v1::Admin::CallbackService {
                       [reactor](const absl::Status& status) { reactor->Finish(ToGrpc(status)); });
     return reactor;
   }
-  grpc::ServerUnaryReactor* ResumeTime(grpc::CallbackServerContext* context,
-                                       const v1::ResumeTimeRequest*,
-                                       v1::ResumeTimeResponse* response) override {
-    if (auto* refusal = Refuse(context, Callers::kAdministrators)) return refusal;
-    grpc::ServerUnaryReactor* reactor = context->DefaultReactor();
-    handlers_.resume_time([=](absl::StatusOr<int64_t> lead_us) {
-      if (lead_us.ok()) response->set_lead_us(*lead_us);
-      reactor->Finish(ToGrpc(lead_us.status()));
-    });
-    return reactor;
-  }
   grpc::ServerUnaryReactor* NameKeys(grpc::CallbackServerContext* context,
                                      const v1::NameKeysRequest* request,
                                      v1::NameKeysResponse* response) override {

@@ -282,12 +282,21 @@ Task<kv::KvResult<bool>> SkipRevisions(kv::Txn* txn, int64_t used, kv::Timestamp
   co_return true;
 }
 
+Task<kv::KvResult<kv::Timestamp>> TrustedNow(kv::Db* db) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "recovery", .read_only = true});
+  CO_RETURN_IF_ERROR(co_await txn->Get(coord::RevisionsKey(), {}));
+  co_return db->Now();
+}
+
 Task<kv::KvResult<bool>> SkipCounters(kv::Db* db) {
-  return WriteRepair(db, std::bind_front(SkipEachCounter, db->Now(), uint64_t{0}));
+  CO_ASSIGN_OR_RETURN(const kv::Timestamp now, co_await TrustedNow(db));
+  co_return co_await WriteRepair(db, std::bind_front(SkipEachCounter, now, uint64_t{0}));
 }
 
 Task<kv::KvResult<bool>> SkipLostRevisions(kv::Db* db) {
-  return WriteRepair(db, [db](kv::Txn* txn) { return SkipRevisions(txn, /*used=*/0, db->Now()); });
+  CO_RETURN_IF_ERROR(co_await TrustedNow(db));
+  co_return co_await WriteRepair(
+      db, [db](kv::Txn* txn) { return SkipRevisions(txn, /*used=*/0, db->Now()); });
 }
 
 Task<kv::KvResult<bool>> SkipLostIds(kv::Db* db) {

@@ -55,4 +55,8 @@ Task<kv::KvResult<bool>> SkipLostRevisions(kv::Db* db);
 // clients' writes cannot keep it from finishing.
 Task<kv::KvResult<bool>> SkipLostIds(kv::Db* db);
 
+// Returns the present. After a start, Db::Now is held back until the clock is trusted, which a read
+// proves.
+Task<kv::KvResult<kv::Timestamp>> TrustedNow(kv::Db* db);
+
 }  // namespace steno::server

@@ -63,7 +63,8 @@ Task<void> AdoptPieces(Node* node, StoreDirectory directory,
   std::string path = absl::StrCat(directory.path, "/", kAdoptionFilePrefix, descriptor.id.value(),
                                   "-", descriptor.generation);
   ByteWriter content;
-  content.U64(node->db()->Now().raw());
+  // A lone survivor does not trust its clock until it has adopted range 1.
+  content.U64(node->clock().NowOrWall().raw());
   content.String(descriptor.Encode());
   if (absl::Status written = storage::ReplaceFile(directory.files, path, content.str());
       !written.ok()) {
@@ -75,7 +76,7 @@ Task<void> AdoptPieces(Node* node, StoreDirectory directory,
   node->store().Adopt(std::move(pieces),
                       [adopted](absl::Status status) { adopted.Set(std::move(status)); });
   const absl::Status status = co_await adopted.GetFuture();
-  const kv::Timestamp adopted_at = node->db()->Now();
+  const kv::Timestamp adopted_at = node->clock().NowOrWall();
   if (!status.ok()) {
     if (HasIdCounters(descriptor)) node->front().set_refuses_ids(false);
     RemoveAdoptionFile(directory.files, path);

@@ -87,7 +87,7 @@ Task<kv::KvResult<bool>> RecordRecovery(kv::Timestamp began, kv::Timestamp seen,
 
 Task<kv::KvResult<bool>> SkipIdsAndRecord(kv::Db* db, coord::Coordination* coordination,
                                           kv::Timestamp seen) {
-  const kv::Timestamp began = db->Now();
+  CO_ASSIGN_OR_RETURN(const kv::Timestamp began, co_await TrustedNow(db));
   CO_RETURN_IF_ERROR(co_await SkipLostIds(db));
   CO_ASSIGN_OR_RETURN(const PendingAdoptions pending, co_await ReadPendingRecovery(db));
   // Another task has finished it, so applications may hold new leases.

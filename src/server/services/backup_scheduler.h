@@ -65,7 +65,7 @@ class BackupScheduler {
   Task<void> Run(BackupLane lane, BackupJob job, std::shared_ptr<sql::JobLease> lease);
 
   const BackupSchedulerOptions options_;
-  const int64_t started_us_ = NowUs();
+  const int64_t started_us_ = options_.env.db->TimeOfDayUs();
   // Only Watch uses these three.
   Rng rng_;
   int64_t last_heartbeat_us_ = 0;

@@ -167,7 +167,7 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .large_change_rows = options.large_change_rows,
                 .txn_locks_max = options.txn_locks_max},
       rng_(options.rng) {
-  activities_.set_started_micros(db->Now().wall_us() - kPostgresEpochUs);
+  activities_.set_started_micros(db->TimeOfDayUs() - kPostgresEpochUs);
   own_sessions_.Spawn(options.executor,
                       WatchIndexBuilds(db, is_migrating_, [this](IndexBuild build) {
                         return ContinueIndexBuild(std::move(build));

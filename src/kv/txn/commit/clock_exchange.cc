@@ -82,10 +82,10 @@ Task<void> ClockExchange::AwaitPast(kv::Timestamp ts) {
     announced = ts <= announced_;
   }
   if (!announced) Announce();
-  // A clock with a lead runs slower than timers do.
-  const hlc::LeadingClock& wall = clock_->clock();
-  const int64_t wait_us =
-      wall.ToMachineUs(ts.wall_us() + clock_->offset_bound_us()) + 1 - wall.MachineUs();
+  // `ts` is within the bound of some serving clock, even if this one has stepped back since.
+  const int64_t bound_us = clock_->offset_bound_us();
+  const int64_t ahead_us = std::min(ts.wall_us() - clock_->TrustedUs(), bound_us);
+  const int64_t wait_us = clock_->clock().TimerUsFor(ahead_us + bound_us + 1);
   // A lease renewal must not wait for the executor of statements.
   Executor* const executor = co_await CurrentExecutor{};
   const TimerId timer =

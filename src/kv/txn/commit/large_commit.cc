@@ -86,9 +86,7 @@ class ChunkCutter {
 Task<void> SleepUntil(hlc::HybridClock* clock, Timestamp at) {
   const int64_t early_us = at.wall_us() - clock->Now().wall_us();
   if (early_us <= 0) co_return;
-  // A clock with a lead runs slower than timers do.
-  const hlc::LeadingClock& wall = clock->clock();
-  co_await Sleep((wall.ToMachineUs(wall.WallUs() + early_us) - wall.MachineUs()) * 1000);
+  co_await Sleep(clock->clock().TimerUsFor(early_us) * 1000);
 }
 
 Task<void> SendChunk(Router* router, kv::BatchRequest chunk, Promise<MaybeError> done) {

@@ -91,7 +91,8 @@ Task<kv::KvResult<std::vector<kv::Reply>>> HistoricalTxn::Send(std::vector<kv::R
   // The time may come from a node whose clock is ahead. A read ahead of all clocks would push
   // writers into the future.
   for (kv::Timestamp now; (now = context_->clock->Now()) < meta_.read_ts;) {
-    co_await Sleep((meta_.read_ts.wall_us() - now.wall_us() + 1) * 1000);
+    constexpr int64_t kSleepUsMax = 1'000'000;  // the clock may step meanwhile
+    co_await Sleep(std::min(meta_.read_ts.wall_us() - now.wall_us() + 1, kSleepUsMax) * 1000);
   }
   const size_t count = requests.size();
   kv::BatchRequest batch{.txn = meta_,

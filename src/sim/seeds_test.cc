@@ -342,11 +342,9 @@ TEST(SimSeeds, StreamsKeepACopy) {
   EXPECT_GE(counted["sql_stream: maintained"], 5U);
 }
 
-// No drawn seed has a stream, whose operation log holds whole rows. Some other seeds, such as
-// 24003, lose the slot: docs/plan.md lists that.
 TEST(SimSeeds, StreamsAndBuildsKeepRowsInTheirRegions) {
   Counters counted;
-  const SimOptions options = {.seed = 24004,
+  const SimOptions options = {.seed = 24001,
                               .seeds = 3,
                               .ops = 200,
                               .faults = {"region", "alter", "movetable", "split"},

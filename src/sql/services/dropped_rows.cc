@@ -30,22 +30,18 @@ std::string EncodeRecord(const kv::Span& span, kv::Timestamp dropped_at) {
   return w.Take();
 }
 
-struct DroppedSpan {
-  kv::Span span;
-  kv::Timestamp dropped_at;
-};
-
-std::optional<DroppedSpan> DecodeRecord(std::string_view key, std::string_view value) {
+// The record's time precedes the commit of the drop, so it does not say who still needs the rows.
+std::optional<kv::Span> DecodeRecord(std::string_view key, std::string_view value) {
   ByteReader in(value);
   uint8_t version;
-  uint64_t dropped_at;
+  uint64_t written_at;
   std::string_view end;
-  if (!in.U8(&version) || version != kDroppedRowsVersion || !in.U64(&dropped_at) ||
+  if (!in.U8(&version) || version != kDroppedRowsVersion || !in.U64(&written_at) ||
       !in.String(&end) || !in.empty()) {
     return std::nullopt;
   }
   key.remove_prefix(kv::keys::DroppedSpans().start.size());
-  return DroppedSpan{{kv::Key(key), kv::Key(end)}, kv::Timestamp(dropped_at)};
+  return kv::Span{kv::Key(key), kv::Key(end)};
 }
 
 std::unique_ptr<kv::Txn> Begin(kv::Db* db, bool read_only = false) {
@@ -142,20 +138,26 @@ Task<std::vector<kv::Span>> FindDropped(kv::Db* db, kv::Timestamp before,
                                         const DroppedRowsOptions* options) {
   std::vector<kv::Span> found;
   const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
-  std::function<void(kv::KeyView, std::string_view)> visit = [&](kv::KeyView key,
-                                                                 std::string_view value) {
-    auto dropped = DecodeRecord(key, value);
-    if (!dropped.has_value()) {
-      LOG_ERROR("sql: a damaged record of a dropped span key={}", kv::Printable(key));
-      return;
+  for (kv::Span rest = kv::keys::DroppedSpans();;) {
+    const auto page = co_await txn->Scan(rest, kv::ScanOptions());
+    if (!page.has_value()) {
+      LOG_INFO("sql: dropped rows stay for now error={}", page.error().message);
+      break;
     }
-    if (options->keeps && options->keeps(dropped->dropped_at)) return;
-    if (dropped->dropped_at < before) found.push_back(std::move(dropped->span));
-  };
-  const auto scanned = co_await kv::ScanAll(txn.get(), kv::keys::DroppedSpans(), std::move(visit));
+    for (size_t i = 0; i < page->rows.rows.size(); ++i) {
+      const kv::Timestamp commit = page->rows.rows[i].version;
+      std::optional<kv::Span> span = DecodeRecord(page->rows.key(i), page->rows.value(i));
+      if (!span.has_value()) {
+        LOG_ERROR("sql: a damaged record of a dropped span key={}",
+                  kv::Printable(page->rows.key(i)));
+      } else if (commit < before && !(options->keeps && options->keeps(commit))) {
+        found.push_back(*std::move(span));
+      }
+    }
+    if (!page->resume.has_value()) break;
+    rest.start = *page->resume;
+  }
   co_await txn->Rollback();
-  if (!scanned.has_value())
-    LOG_INFO("sql: dropped rows stay for now error={}", scanned.error().message);
   co_return found;
 }
 

@@ -351,6 +351,7 @@ TEST(SimSeeds, StreamsAndBuildsKeepRowsInTheirRegions) {
                               .workloads = {"sql_regions", "sql_stream", "sql_index"}};
   EXPECT_EQ(RunSim(options, &counted), 0);
   EXPECT_GE(counted["sql_stream: applied"], 10U);
+  EXPECT_GE(counted["sql_stream: compared operations"], 1U);
   EXPECT_GE(counted["sql_index: schema changes"], 5U);
 }
 

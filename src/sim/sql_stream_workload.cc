@@ -5,8 +5,9 @@
 #include <utility>
 
 #include "absl/strings/numbers.h"
+#include "kv/api/operation_log_keys.h"
 #include "kv/api/placement_records.h"
-#include "sql/catalog/replication/streamed_tables.h"
+#include "kv/api/tablespace_records.h"
 #include "sql/replication/log_maintenance.h"
 #include "sql/session/factory.h"
 
@@ -19,19 +20,29 @@ sql::ReplicationEnv EnvOf(const SqlConnection& sql) {
   return sql::ReplicationEnvOf(dynamic_cast<sql::SessionFactoryImpl&>(sql.sessions()).services());
 }
 
-// Returns whether nothing of the operation log is left.
+Task<kv::KvResult<int64_t>> CountLogKeys(kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(auto tablespaces, co_await kv::ReadTablespaceRecords(txn));
+  tablespaces.try_emplace(kv::kDefaultTablespace);
+  int64_t keys = 0;
+  for (const auto& entry : tablespaces) {
+    std::function<void(kv::KeyView, std::string_view)> count = [&keys](auto, auto) { ++keys; };
+    CO_RETURN_IF_ERROR(
+        co_await kv::ScanAll(txn, kv::OperationLogsIn(entry.first), std::move(count)));
+  }
+  co_return keys;
+}
+
+// Returns whether nothing of the operation logs is left.
 Task<bool> DropSlotAndLog(Gateway gateway) {
   constexpr int64_t kRoundEveryNs = 1'000'000'000;
   (void)co_await gateway.sql->Run("SELECT pg_drop_replication_slot('s')");
   for (int round = 0; round < 25; ++round) {
     const sql::SqlStatus maintained = co_await sql::MaintainLogs(EnvOf(*gateway.sql));
     const std::unique_ptr<kv::Txn> txn = gateway.db->Begin({.label = "log", .read_only = true});
-    int64_t left = 0;
-    std::function<void(kv::KeyView, std::string_view)> count = [&left](auto, auto) { ++left; };
-    const auto read = co_await kv::ScanAll(txn.get(), sql::OperationLogs(), std::move(count));
+    const kv::KvResult<int64_t> left = co_await CountLogKeys(txn.get());
     co_await txn->Rollback();
-    if (!maintained.has_value() || !read.has_value()) co_return false;
-    if (left == 0) co_return true;
+    if (!maintained.has_value() || !left.has_value()) co_return false;
+    if (*left == 0) co_return true;
     co_await Sleep(kRoundEveryNs);
   }
   co_return false;
@@ -63,6 +74,9 @@ Task<bool> SqlStreamWorkload::Setup(Gateway gateway) {
       "CREATE TABLE IF NOT EXISTS streamed (id bigint PRIMARY KEY, v bigint NOT NULL, pad text);"
       "ALTER TABLE streamed REPLICA IDENTITY FULL");
   if (!has_table) co_return false;
+  const SqlAnswer format = co_await gateway.sql->Run("SHOW steno.format");
+  if (!format.has_value()) co_return false;
+  is_exact_ = format->Int(0, 0) >= static_cast<int64_t>(ClusterFormat::kNinth);
   // An earlier attempt may have created it.
   (void)co_await gateway.sql->Run(
       "SELECT pg_create_logical_replication_slot('s', 'test_decoding')");
@@ -107,18 +121,50 @@ std::string SqlStreamWorkload::NextStatement(Rng* rng) {
 
 Task<void> SqlStreamWorkload::Write(SqlConnection* sql, Rng* rng) {
   constexpr const char* kLevels[] = {"SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED"};
-  std::vector<std::string> statements = {
-      fmt::format("BEGIN ISOLATION LEVEL {}", kLevels[rng->Below(3)]), "SAVEPOINT first"};
-  for (int64_t left = rng->Between(1, 4); left > 0; --left)
-    statements.push_back(NextStatement(rng));
-  statements.emplace_back("COMMIT");
-  for (std::string& text : statements) {
-    const SqlAnswer answer = co_await sql->Run(std::move(text));
-    if (answer.has_value()) continue;
+  // Each with the value that it may write.
+  std::vector<std::pair<std::string, int64_t>> statements = {
+      {fmt::format("BEGIN ISOLATION LEVEL {}", kLevels[rng->Below(3)]), 0}, {"SAVEPOINT first", 0}};
+  for (int64_t left = rng->Between(1, 4); left > 0; --left) {
+    std::string text = NextStatement(rng);
+    statements.emplace_back(std::move(text), last_value_);
+  }
+  Operations done;
+  for (const auto& [text, value] : statements) {
+    const SqlAnswer answer = co_await sql->Run(text);
+    if (!answer.has_value()) {
+      Judge(answer);
+      co_return;
+    }
+    if (text.starts_with("ROLLBACK")) done = {};
+    if (text.starts_with("TRUNCATE")) ++done.truncations;
+    const bool sets_value = text.starts_with("INSERT") || text.starts_with("UPDATE streamed SET v");
+    if (sets_value && answer->tag.ends_with(" 1")) done.values.insert(value);
+    if (text.starts_with("DELETE") && answer->tag == "DELETE 1") ++done.deletes;
+  }
+  possible_.Add(done);
+  const SqlAnswer answer = co_await sql->Run("COMMIT");
+  if (!answer.has_value()) {
     Judge(answer);
     co_return;
   }
+  certain_.Add(done);
   ++counters()["sql_stream: committed"];
+}
+
+void SqlStreamWorkload::Operations::Add(const Operations& more) {
+  values.insert(more.values.begin(), more.values.end());
+  truncations += more.truncations;
+  deletes += more.deletes;
+}
+
+void SqlStreamWorkload::CompareOperations() {
+  ++counters()["sql_stream: compared operations"];
+  for (const int64_t value : certain_.values) {
+    if (!sent_.values.contains(value)) Violation(fmt::format("the stream lacks value {}", value));
+  }
+  // An update that exchanges keys is sent with a delete, so those have no upper bound.
+  if (sent_.deletes < certain_.deletes) Violation("the stream lacks a DELETE");
+  if (sent_.truncations < certain_.truncations) Violation("the stream lacks a TRUNCATE");
 }
 
 Task<SqlStreamWorkload::Consumed> SqlStreamWorkload::Consume(SqlConnection* sql,
@@ -151,9 +197,19 @@ void SqlStreamWorkload::Apply(std::string_view line) {
   if (!line.starts_with(kTable)) return;
   ++counters()["sql_stream: applied"];
   const std::string_view change = line.substr(kTable.size());
-  if (change.starts_with("TRUNCATE")) return copy_.clear();
+  if (change.starts_with("TRUNCATE")) {
+    if (++sent_.truncations > possible_.truncations && is_exact_) {
+      Violation("the stream has a TRUNCATE that no transaction has committed");
+    }
+    return copy_.clear();
+  }
   const std::vector<int64_t> ids = NumbersOfColumn(change, "id");
   const std::vector<int64_t> values = NumbersOfColumn(change, "v");
+  if (change.starts_with("DELETE")) {
+    ++sent_.deletes;
+  } else {
+    sent_.values.insert(values.back());
+  }
   bool fits = true;
   if (!change.starts_with("INSERT")) {
     const auto old_row = copy_.extract(ids.front());
@@ -182,6 +238,7 @@ Task<bool> SqlStreamWorkload::ReadFinal(Gateway gateway) {
   std::map<int64_t, int64_t> rows;
   for (size_t i = 0; i < table->rows.size(); ++i) rows[table->Int(i, 0)] = table->Int(i, 1);
   if (rows != copy_) Violation("the copy differs from the table");
+  if (is_exact_) CompareOperations();
   is_compared_ = true;
   co_return co_await DropSlotAndLog(gateway);
 }

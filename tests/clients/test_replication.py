@@ -190,29 +190,20 @@ class ReplicationTest(unittest.TestCase):
     def test_a_table_that_is_filled_while_the_first_slot_is_created(self) -> None:
         writer = psycopg2.connect(self.url)
         self.addCleanup(writer.close)
-        writer.cursor().execute("CREATE TABLE late (a int PRIMARY KEY); INSERT INTO late VALUES (1), (2)")
+        begin = "CREATE TABLE late (a int PRIMARY KEY); INSERT INTO late VALUES (1), (2)"
+        end = "CREATE INDEX ON late (a); INSERT INTO late VALUES (3)"
+        writer.cursor().execute(begin)
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")
         self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
-        writer.cursor().execute("CREATE INDEX ON late (a); INSERT INTO late VALUES (3)")
-        writer.commit()
+        # Its first rows are in no log, so it must not commit.
+        with self.assertRaises(psycopg2.errors.SerializationFailure), writer:
+            writer.cursor().execute(end)
+        with writer:
+            writer.cursor().execute(f"{begin}; {end}")
         messages = self.sql(f"SELECT data FROM pg_logical_slot_get_changes('{self.slot}', NULL, NULL)")
         sent = [change["columnvalues"] for data, in messages
                 for change in json.loads(data)["change"] if change["kind"] == "insert"]
         self.assertEqual([[1], [2], [3]], sent)
-
-    def test_a_filled_table_is_not_marked_by_another_publication(self) -> None:
-        # The slot's mark on `t` would fail the writer with 40001.
-        self.sql("DROP TABLE t; CREATE PUBLICATION everything FOR ALL TABLES")
-        writer = psycopg2.connect(self.url)
-        self.addCleanup(writer.close)
-        writer.cursor().execute("CREATE TABLE late (a int PRIMARY KEY); INSERT INTO late VALUES (1), (2)")
-        self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'pgoutput')")
-        self.addCleanup(self.sql, f"SELECT pg_drop_replication_slot('{self.slot}')")
-        writer.cursor().execute("CREATE PUBLICATION other FOR TABLE late; INSERT INTO late VALUES (3)")
-        writer.commit()
-        self.assertEqual([(3,)], self.sql(
-            f"SELECT count(*) FROM pg_logical_slot_get_binary_changes('{self.slot}', NULL, NULL, "
-            "'proto_version', '1', 'publication_names', 'everything') WHERE get_byte(data, 0) = ascii('I')"))
 
     def test_a_message_is_refused_where_it_would_be_lost(self) -> None:
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}', 'wal2json')")

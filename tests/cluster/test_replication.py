@@ -235,6 +235,32 @@ class ReplicationTest(unittest.TestCase):
         r.rows(self.steno, "ALTER TABLE t ADD x int; UPDATE t SET x = id; ALTER TABLE t ALTER v TYPE bigint")
         r.wait_until_equal(self.steno, self.pg, "t")
 
+    def test_tables_with_regions_out(self) -> None:
+        r.rows(self.steno, f"CREATE TABLESPACE {self.name} WITH (regions = 'eu')")
+        schema = """CREATE TABLE rewritten (id int PRIMARY KEY, v int, w int) {0};
+                    CREATE TABLE appended (LIKE rewritten INCLUDING ALL) {0};
+                    CREATE TABLE outbox (id int PRIMARY KEY) {0};
+                    CREATE TABLE parent (id int PRIMARY KEY);
+                    CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent) {0};"""
+        r.rows(self.steno, schema.format(f"TABLESPACE {self.name}") + """
+            CREATE PUBLICATION p FOR TABLE rewritten, parent, child;
+            CREATE PUBLICATION q FOR TABLE appended, outbox WITH (publish = 'insert, update')""")
+        r.rows(self.pg, schema.format("") + "INSERT INTO rewritten VALUES (100)")
+        r.rows(self.pg, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{self.steno}' PUBLICATION p, q "
+                        "WITH (copy_data = false)")
+        self.addCleanup(r.rows, self.pg, f"DROP SUBSCRIPTION {self.name}")
+        for table in ("rewritten", "appended"):
+            r.rows(self.steno, f"INSERT INTO {table} VALUES (1, 1)")
+            r.rows(self.steno, f"""ALTER TABLE {table} ALTER v SET DEFAULT 0; UPDATE {table} SET w = 2;
+                                   ALTER TABLE {table} ALTER v TYPE text""")
+        for change in ["INSERT INTO outbox VALUES (1); DELETE FROM outbox",
+                       "INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1, 1)",
+                       "TRUNCATE parent, child", "INSERT INTO parent VALUES (9)"]:
+            r.rows(self.steno, change)
+        r.wait_until_equal(self.steno, self.pg, "parent", "child", "appended")
+        self.assertEqual(["(1,1,2)", "(100,,)"], r.contents(self.pg, "rewritten"))
+        self.assertEqual(["(1)"], r.contents(self.pg, "outbox"))
+
     def test_wal2json_equals_the_extension(self) -> None:
         def messages(url: str, options: str) -> list[object]:
             words = ", ".join(f"'{word}'" for word in re.split("[ =]", options))

@@ -1,4 +1,4 @@
-"""Slots that need old row versions while the clock steps."""
+"""Slots with unread changes while the clock steps."""
 
 import time
 import unittest
@@ -37,7 +37,7 @@ class RetentionTest(unittest.TestCase):
         c.wait_until(self.serves, r.WAIT_S, "the node serves")
         time.sleep(ROUND_S)
 
-    def change_without_logging(self, key: int) -> None:
+    def change_within_regions(self, key: int) -> None:
         for sql in ["ALTER TABLE t SET TABLESPACE eu", f"INSERT INTO t VALUES ({key})",
                     f"DELETE FROM t WHERE id = {key}", "ALTER TABLE t SET TABLESPACE pg_default"]:
             self.node.sql(sql)
@@ -46,9 +46,9 @@ class RetentionTest(unittest.TestCase):
     def status(self) -> str:
         return self.node.sql("SELECT wal_status FROM pg_replication_slots")
 
-    def test_a_slot_reads_unlogged_changes_after_the_clock_has_stepped_by_days(self) -> None:
+    def test_a_slot_reads_its_changes_after_the_clock_has_stepped_by_days(self) -> None:
         self.pass_hours(30)
-        self.change_without_logging(2)
+        self.change_within_regions(2)
         self.pass_hours(240)
         self.assertEqual("reserved", self.status())
         changes = r.rows(self.node.url, "SELECT data FROM pg_logical_slot_get_changes('s', NULL, NULL)")

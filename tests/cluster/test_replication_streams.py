@@ -150,6 +150,7 @@ class StreamTest(unittest.TestCase):
         cluster.start("--locality=region=eu")
         cls.node = cluster.nodes[0]
         r.rows(cls.node.url, "CREATE TABLESPACE named")
+        r.rows(cls.node.url, "CREATE TABLESPACE confined WITH (regions = 'eu')")
 
     def setUp(self) -> None:
         self.slot = self.id().rpartition(".")[2]
@@ -173,8 +174,9 @@ class StreamTest(unittest.TestCase):
 
     def compare(self, seed: int, postgres: r.Postgres) -> None:
         generator = stream_generator.Generator(seed)
+        tablespace = ["named", "confined", ""][seed % 3]
         urls = pg, steno = [r.new_database(postgres.url, f"seed{seed}"),
-                            r.new_database(self.node.url, f"seed{seed}", "named" if seed % 3 == 1 else "")]
+                            r.new_database(self.node.url, f"seed{seed}", tablespace)]
         publications = [generator.publication(name) for name in ("p", "q", "everything")]
         # With all three, every table is streamed from the start.
         plugins = PLUGINS if seed % 2 == 1 else ["pgoutput"]
@@ -240,30 +242,28 @@ class StreamTest(unittest.TestCase):
         self.assertEqual([f"t: UPDATE: old-key: id:{i} new-tuple: id:{i + 1}" for i in range(500, 0, -1)],
                          [line.partition(" pad:")[0] for line in self.consume()])
 
-    def test_tables_bound_to_regions_send_their_net_effect(self) -> None:
-        def twice(key: int) -> str:
-            return f"INSERT INTO t VALUES ({key}, 1); UPDATE t SET v = 2 WHERE id = {key}"
-
-        self.sql("CREATE TABLESPACE bound WITH (regions = 'eu')")
+    def test_tables_with_regions_send_every_operation(self) -> None:
         self.sql("CREATE TABLESPACE later")
-        self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); CREATE TABLE u (id int)")
+        self.sql("CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE u (id int)")
         self.create_slot()
-        self.sql(f"{twice(1)}; ALTER TABLE t SET TABLESPACE later; {twice(2)}")
-        self.assertEqual(["t: INSERT: id:1 v:1", "t: UPDATE: id:1 v:2",
-                          "t: INSERT: id:2 v:1", "t: UPDATE: id:2 v:2"], self.consume())
-        self.sql(f"{twice(3)}; ALTER TABLE t SET TABLESPACE bound; {twice(4)}")
-        self.assertEqual(["t: INSERT: id:3 v:2", "t: INSERT: id:4 v:2"], self.consume())
-        # The rows of the one lie behind the log of the other.
-        self.sql(f"{twice(5)}; INSERT INTO u VALUES (1)")
-        self.assertEqual(["u: INSERT: id:1", "t: INSERT: id:5 v:2"], self.consume())
-        self.sql("ALTER TABLE t SET TABLESPACE later")
-        # Rows that were written without the mark, although the table has it before and after.
-        self.sql(f"ALTER TABLE t SET TABLESPACE bound; {twice(6)}; ALTER TABLE t SET TABLESPACE later")
-        self.assertEqual(["t: INSERT: id:6 v:2"], [line for line in self.consume() if "id:6" in line])
-        self.sql("ALTER TABLE t SET (fillfactor = 90)")
-        self.sql("ALTER TABLESPACE later SET (regions = 'eu')")
-        self.sql(twice(7))
-        self.assertEqual(["t: INSERT: id:7 v:2"], self.consume())
+        both = "INSERT INTO t VALUES (1); INSERT INTO u VALUES (2); DELETE FROM t"
+        sent = ["t: INSERT: id:1", "u: INSERT: id:2", "t: DELETE: id:1"]
+        move = "ALTER TABLE t SET TABLESPACE"
+        for change, expected in (
+                (f"{move} confined; {both}; {move} pg_default", sent),
+                (f"{both}; {move} confined; {both}", sent * 2),
+                (f"{both}; {both}", sent * 2),
+                (f"BEGIN; SAVEPOINT s; ALTER TABLE u ADD v int; {both}; ROLLBACK TO s; {both}; COMMIT", sent),
+                ("INSERT INTO t VALUES (1); TRUNCATE t, u",
+                 ["t: INSERT: id:1", "t, public.u: TRUNCATE: (no-flags)"]),
+                (f"{move} later", []),
+                ("CREATE TABLE n (id int) TABLESPACE confined; INSERT INTO n VALUES (3); DROP TABLE n",
+                 ["n: INSERT: id:3"]),
+                ("ALTER TABLESPACE later SET (regions = 'eu')", []),
+                (both, sent)):
+            with self.subTest(change):
+                self.sql(change)
+                self.assertEqual(expected, self.consume())
 
     def publish_partitions_of_both_kinds(self) -> None:
         self.sql(f"CREATE TABLESPACE {self.slot} WITH (regions = 'eu')")
@@ -278,15 +278,15 @@ class StreamTest(unittest.TestCase):
                                '{self.slot}', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')""")
         return "".join(kind for kind, in kinds if kind in "IUDT")
 
-    def test_net_effects_leave_other_partitions_alone(self) -> None:
+    def test_partitions_with_regions_leave_others_alone(self) -> None:
         self.publish_partitions_of_both_kinds()
         for change, expected in (
                 ("INSERT INTO t VALUES (1), (3)", "II"),
-                ("TRUNCATE bound", "D"),
+                ("TRUNCATE bound", ""),
                 ("TRUNCATE t; INSERT INTO t VALUES (1), (3)", "TII"),
-                ("ALTER TABLE t ADD v int; UPDATE bound SET v = 1; ALTER TABLE t ALTER v TYPE text", "DI"),
-                ("DROP TABLE logged; TRUNCATE bound", "D"),
-                ("INSERT INTO t VALUES (2); TRUNCATE t", "T")):
+                ("ALTER TABLE t ADD v int; UPDATE bound SET v = 1; ALTER TABLE t ALTER v TYPE text", "U"),
+                ("DROP TABLE logged; TRUNCATE bound", ""),
+                ("INSERT INTO t VALUES (2); TRUNCATE t", "IT")):
             with self.subTest(change):
                 self.sql(change)
                 self.assertEqual(expected, self.consume_kinds())
@@ -298,7 +298,7 @@ class StreamTest(unittest.TestCase):
                 ("UPDATE t SET id = 3", "DI"),
                 ("UPDATE t SET id = 1", "DI"),
                 ("ALTER TABLE t ADD v int; UPDATE t SET id = 4; INSERT INTO t VALUES (2)", "DII"),
-                ("TRUNCATE bound; INSERT INTO t VALUES (5), (1)", "DII"),
+                ("TRUNCATE bound; INSERT INTO t VALUES (5), (1)", "II"),
                 ("UPDATE t SET id = 6 WHERE id = 1; DROP TABLE bound", "DI")):
             with self.subTest(change):
                 self.sql(change)
@@ -318,39 +318,30 @@ class StreamTest(unittest.TestCase):
         self.sql("INSERT INTO t VALUES (1); ALTER TABLE t ALTER v TYPE int USING 0; DELETE FROM t")
         self.assertEqual("ID", self.consume_kinds())
 
-    def test_ddl_cannot_hide_a_net_effect(self) -> None:
+    def test_later_ddl_hides_no_change(self) -> None:
         self.publish_partitions_of_both_kinds()
         self.sql(f"CREATE TABLE u (id int) TABLESPACE {self.slot}")
-        write, narrow = "INSERT INTO t VALUES (1)", "ALTER PUBLICATION p SET TABLE t WHERE (id > 1)"
-        for change in (
-                f"{write}; {narrow}",
-                f"{write}; ALTER PUBLICATION p SET (publish = 'delete')",
-                f"ALTER TABLE t ADD v int; {write}; ALTER TABLE t DETACH PARTITION bound",
-                f"ALTER TABLE bound SET TABLESPACE pg_default; {write}; DROP TABLE t",
-                f"TRUNCATE t; {write}; ALTER PUBLICATION p DROP TABLE t",
-                "TRUNCATE bound; DROP TABLE bound",
-                f"CREATE TABLE n PARTITION OF t FOR VALUES IN (9) TABLESPACE {self.slot};"
-                "INSERT INTO t VALUES (9); DROP TABLE n",
-                "ALTER PUBLICATION p ADD TABLE u; INSERT INTO u SELECT 1; ALTER TABLE u ALTER id TYPE text"):
-            with self.subTest(change), self.assertRaisesRegex(psycopg2.NotSupportedError, "could miss"):
-                self.sql(f"BEGIN; {change}; ROLLBACK")
-        self.sql(f"""BEGIN; SAVEPOINT s; {write}; TRUNCATE bound; ROLLBACK TO s; INSERT INTO t VALUES (3);
-                     {narrow}; INSERT INTO t VALUES (1), (2); ALTER TABLE t RENAME id TO key;
-                     INSERT INTO u VALUES (1); DROP TABLE u; COMMIT""")
-        self.assertEqual("II", self.consume_kinds())
-
-    def test_net_effects_follow_attach_and_detach(self) -> None:
-        self.publish_partitions_of_both_kinds()
-        self.sql("INSERT INTO t VALUES (1)")
-        archive = "ALTER TABLE t DETACH PARTITION bound; DELETE FROM bound"
-        with self.subTest("drop"), self.assertRaisesRegex(psycopg2.NotSupportedError, "wrongly send"):
-            self.sql(f"BEGIN; {archive}; DROP TABLE bound; ROLLBACK")
-        for change in (archive,
-                       """ALTER TABLE t ATTACH PARTITION bound FOR VALUES IN (2); INSERT INTO t VALUES (2);
-                          ALTER TABLE bound SET TABLESPACE pg_default"""):
+        for change, expected in (
+                ("INSERT INTO t VALUES (1); ALTER TABLE t DETACH PARTITION bound; DELETE FROM bound", "I"),
+                ("ALTER TABLE t ATTACH PARTITION bound FOR VALUES IN (2); INSERT INTO t VALUES (2);"
+                 "TRUNCATE bound; DROP TABLE bound", "I"),
+                ("INSERT INTO u VALUES (1); ALTER PUBLICATION p ADD TABLE u; INSERT INTO u VALUES (2);"
+                 "ALTER PUBLICATION p DROP TABLE u; INSERT INTO u VALUES (3)", "I")):
             with self.subTest(change):
                 self.sql(change)
-                self.assertEqual("I", self.consume_kinds())
+                self.assertEqual(expected, self.consume_kinds())
+
+    def test_a_new_slot_misses_no_table(self) -> None:
+        self.sql("CREATE TABLE t (id int)")
+        create = f"SELECT pg_create_logical_replication_slot('{self.slot}', 'test_decoding')"
+        for write in ("CREATE TABLE u ()", "INSERT INTO t VALUES (1)"):
+            with self.subTest(write), self.assertRaises(psycopg2.errors.ActiveSqlTransaction):
+                self.sql(f"BEGIN; {write}; {create}")
+        self.url = r.new_database(self.node.url, "first_slot")
+        with contextlib.closing(psycopg2.connect(self.url)) as writer:
+            writer.cursor().execute("CREATE TABLE u (id int); INSERT INTO u VALUES (1); SELECT random()")
+            self.create_slot()
+            self.assertRaises(psycopg2.errors.SerializationFailure, writer.commit)
 
     def test_initial_copy_sends_no_truncate(self) -> None:
         self.publish_partitions_of_both_kinds()
@@ -527,23 +518,14 @@ class StreamTest(unittest.TestCase):
                           "t: UPDATE: id:1 w:2", "t: DELETE: id:1"],
                          [line for line in self.consume() if not line.startswith("churn")])
 
-    def test_slot_retains_rows_of_a_table_that_was_briefly_not_logged(self) -> None:
-        self.sql(f"CREATE TABLESPACE {self.slot} WITH (regions = 'eu')")
+    def test_slot_needs_no_row_versions_of_a_table_with_regions(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY)")
-        self.sql("CREATE TABLE churn AS SELECT generate_series(1, 200) AS n")
         self.create_slot()
-        for sql in [f"ALTER TABLE t SET TABLESPACE {self.slot}", "INSERT INTO t VALUES (1)", "DELETE FROM t",
-                    "ALTER TABLE t SET TABLESPACE pg_default"]:
+        for sql in ["ALTER TABLE t SET TABLESPACE confined", "INSERT INTO t VALUES (1)", "DELETE FROM t"]:
             self.sql(sql)
-        self.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
-        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.gc_ttl")
-        # The slot holds back the collection, so there is no event to wait for.
-        for _ in range(60):
-            self.sql("UPDATE churn SET n = n + 1")
-            time.sleep(0.25)
+        self.wait_for_collection()
         self.assertEqual(["t: INSERT: id:1", "t: DELETE: id:1"],
                          [line for line in self.consume() if not line.startswith("churn")])
-        self.wait_for_collection()
 
     def test_new_slot_needs_no_rows_from_before_its_marks(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY)")

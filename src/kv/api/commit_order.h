@@ -12,10 +12,9 @@ namespace steno::kv {
 
 // REQUIRES: `writes` are sorted by key.
 inline bool MustCommitAboveReads(std::span<const Write> writes) {
-  static const Span& logs =
-      *new Span(keys::TableSpan(keys::InDefaultTablespace(kOperationLogTable)));
-  const auto first = std::ranges::lower_bound(writes, logs.start, {}, &Write::key);
-  return first != writes.end() && first->key < logs.end;
+  static const Key& first_log = *new Key(OperationLogsIn(kDefaultTablespace).start);
+  return std::any_of(std::ranges::lower_bound(writes, first_log, {}, &Write::key), writes.end(),
+                     [](const Write& write) { return IsInOperationLog(write.key); });
 }
 
 }  // namespace steno::kv

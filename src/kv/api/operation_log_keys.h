@@ -13,10 +13,18 @@ inline constexpr uint32_t kOperationLogTable = 0x8000'0000;
 // Follows the index prefix in the keys that hold operations.
 inline constexpr char kLogChunkTag = 'o';
 
+// The operation logs of all databases in one tablespace. They follow its tables.
+inline Span OperationLogsIn(TablespaceId tablespace) {
+  return keys::TableSpan({tablespace, kOperationLogTable});
+}
+
+inline bool IsInOperationLog(KeyView key) {
+  return keys::TableKeyIdOf(key).id == kOperationLogTable;
+}
+
 // Whether it is a write to an operation log that adds no operations.
 inline bool IsLogMaintenance(const Write& write) {
-  if (!keys::TableSpan(keys::InDefaultTablespace(kOperationLogTable)).Contains(write.key))
-    return false;
+  if (!IsInOperationLog(write.key)) return false;
   const KeyView rest = KeyView(write.key).substr(keys::IndexPrefixOf(write.key).size());
   return !write.value.has_value() || !rest.starts_with(kLogChunkTag);
 }

@@ -14,6 +14,7 @@
 #include "coord/records.h"
 #include "kv/api/id_counters.h"
 #include "kv/api/keys.h"
+#include "kv/api/operation_log_keys.h"
 #include "kv/api/placement_records.h"
 #include "kv/api/txn_retries.h"
 #include "sql/catalog/catalog.h"
@@ -123,7 +124,7 @@ Task<kv::KvResult<LastIndexIds>> FindLastIndexesInTablespaces(kv::Db* db) {
     CO_ASSIGN_OR_RETURN(const IndexOfRow row, co_await FindLastRow(db, rest));
     if (row.table == 0) break;
     const sql::TableKeyId table = sql::TableKeyId::Unpack(row.table);
-    last[table.id] = std::max(last[table.id], row.index);
+    if (table.id != kv::kOperationLogTable) last[table.id] = std::max(last[table.id], row.index);
     rest.end = kv::keys::TableSpan(table).start;
   }
   co_return last;
@@ -139,8 +140,10 @@ Task<kv::KvResult<uint64_t>> FindLastUsedId(kv::Db* db) {
     CO_ASSIGN_OR_RETURN(const IndexOfRow row, co_await FindLastRow(db, rest));
     if (row.table == 0) break;
     const sql::TableKeyId table = sql::TableKeyId::Unpack(row.table);
-    last = std::max<uint64_t>({last, table.id, table.tablespace});
-    rest.end = kv::keys::TablespaceSpan(table.tablespace).start;
+    const bool is_log = table.id == kv::kOperationLogTable;
+    last = std::max<uint64_t>({last, is_log ? 0 : table.id, table.tablespace});
+    rest.end = is_log ? kv::keys::TableSpan(table).start
+                      : kv::keys::TablespaceSpan(table.tablespace).start;
   }
   co_return last;
 }

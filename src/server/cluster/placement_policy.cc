@@ -68,8 +68,9 @@ void AddDescriptor(std::string_view encoded, PlacementPolicy* policy, SequenceOw
     policy->factors[span.start] = {span.end, *factor};
     // A streamed table can be written only while its operation log can.
     if (!table->streamed || *factor < cluster::kReplicationFactor) continue;
-    auto& [log_end, log_factor] = policy->factors[sql::OperationLogs().start];
-    log_end = sql::OperationLogs().end;
+    const kv::Span logs = kv::OperationLogsIn(sql::OperationLogOf(*table).tablespace);
+    auto& [log_end, log_factor] = policy->factors[logs.start];
+    log_end = logs.end;
     log_factor = std::max<uint32_t>(log_factor, *factor);
   }
 }
@@ -170,7 +171,8 @@ std::set<kv::Key, std::less<>> PlacementPolicy::RequiredBoundaries(
 bool PlacementPolicy::IsInDroppedIndex(kv::KeyView key) const {
   const bool is_among_tables = (key >= FirstUserKey() && key < sql::OperationLogs().start) ||
                                kv::keys::TablespaceOf(key) != kv::kDefaultTablespace;
-  return is_among_tables && !indexes.contains(kv::keys::IndexPrefixOf(key));
+  return is_among_tables && !kv::IsInOperationLog(key) &&
+         !indexes.contains(kv::keys::IndexPrefixOf(key));
 }
 
 PlacementPolicy::Chores PlacementPolicy::Apply(const Context& context,

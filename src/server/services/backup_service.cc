@@ -16,6 +16,7 @@
 #include "kv/api/export.h"
 #include "kv/api/history_epoch.h"
 #include "kv/api/keys.h"
+#include "kv/api/operation_log_keys.h"
 #include "kv/api/tablespace_records.h"
 #include "kv/api/txn_retries.h"
 #include "kv/txn/bulk/backup_fence.h"
@@ -37,7 +38,6 @@
 #include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/large_objects.h"
 #include "sql/catalog/replication/replication_records.h"
-#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/upgrade/steps.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/cron/installation.h"
@@ -80,15 +80,14 @@ bool IsRow(kv::KeyView key) {
   return key.starts_with(kv::keys::kTablePrefix) && !coord::AllKeyRows().Contains(key);
 }
 
-// Returns the first key of the named tablespaces that have existed between the two times, or the
-// end of all keys. A backup must not depend on the range before it, which may hold only logs.
-Task<kv::KvResult<kv::Key>> FindNamedTablespaces(kv::Exporter* exporter, kv::Timestamp after,
-                                                 kv::Timestamp upto) {
+// Returns the first key of the tablespaces after `last` that have existed between the two times, or
+// the end of all keys. A backup must not depend on the range before it, which may hold only logs.
+Task<kv::KvResult<kv::Key>> FindNextTablespace(kv::Exporter* exporter, kv::TablespaceId last,
+                                               kv::Timestamp after, kv::Timestamp upto) {
   kv::Key first = kv::keys::kGlobalMax;
   const std::set<kv::Timestamp> starts = {kv::Timestamp(), after};
   for (const kv::Timestamp since : starts) {
-    kv::Span records{kv::TablespaceRecordKey(kv::kDefaultTablespace + 1),
-                     kv::TablespaceRecordKey(UINT32_MAX)};
+    kv::Span records{kv::TablespaceRecordKey(last + 1), kv::TablespaceRecordKey(UINT32_MAX)};
     for (;;) {
       CO_ASSIGN_OR_RETURN(const kv::ExportPage page,
                           co_await exporter->Export(records, since, upto));
@@ -96,7 +95,7 @@ Task<kv::KvResult<kv::Key>> FindNamedTablespaces(kv::Exporter* exporter, kv::Tim
       if (kv::KeyVersion version; reader.Next(&version)) {
         kv::KeyView encoded = version.key.substr(version.key.size() - sizeof(uint64_t));
         uint64_t id = 0;
-        if (!DecodeUint64(&encoded, &id)) co_return kv::keys::NamedTablespaces().start;
+        if (!DecodeUint64(&encoded, &id)) co_return kv::keys::TablespaceSpan(last).end;
         first = std::min(first, kv::keys::TablespaceSpan(static_cast<kv::TablespaceId>(id)).start);
         break;
       }
@@ -110,7 +109,9 @@ Task<kv::KvResult<kv::Key>> FindNamedTablespaces(kv::Exporter* exporter, kv::Tim
 // The operation logs serve slots, which are not restored.
 Task<kv::KvResult<kv::ExportPage>> ExportWithoutLogs(kv::Exporter* exporter, kv::Span span,
                                                      kv::Timestamp after, kv::Timestamp upto) {
-  const kv::Span logs{sql::OperationLogs().start, kv::keys::NamedTablespaces().start};
+  const kv::TablespaceId tablespace = kv::keys::TablespaceOf(span.start);
+  const kv::Span logs{kv::OperationLogsIn(tablespace).start,
+                      kv::keys::TablespaceSpan(tablespace).end};
   if (span.start >= span.end) co_return kv::ExportPage();
   if (span.start >= logs.end) co_return co_await exporter->Export(span, after, upto);
   kv::ExportPage page;
@@ -119,8 +120,9 @@ Task<kv::KvResult<kv::ExportPage>> ExportWithoutLogs(kv::Exporter* exporter, kv:
     CO_ASSIGN_OR_RETURN(page, co_await exporter->Export(before_logs, after, upto));
   }
   if (page.resume.has_value() || span.end <= logs.end) co_return page;
-  CO_ASSIGN_OR_RETURN(const kv::Key next, co_await FindNamedTablespaces(exporter, after, upto));
-  if (next < span.end) page.resume = next;
+  CO_ASSIGN_OR_RETURN(const kv::Key next,
+                      co_await FindNextTablespace(exporter, tablespace, after, upto));
+  if (next < span.end) page.resume = std::max(next, logs.end);
   co_return page;
 }
 

@@ -271,6 +271,8 @@ struct TableDescriptor {
   uint32_t truncations = 0;
   // Writers record their operations in the operation log (replication/streamed_tables.h).
   bool streamed = false;
+  // Its log is in its own tablespace instead of pg_default. Needs cluster format 9.
+  bool logs_in_tablespace = false;
   // False after DISABLE TRIGGER ALL: changes of its rows neither check foreign keys nor cascade.
   bool enforces_foreign_keys = true;
   // Holds its rows, indexes and statistics, or by default its new partitions.

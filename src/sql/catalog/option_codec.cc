@@ -11,13 +11,16 @@ namespace {
 
 // SQL cannot write this name.
 constexpr std::string_view kStreamedOption = "\xffstreamed";
+constexpr std::string_view kLogInTablespace = "tablespace";
 
 }  // namespace
 
 NamedValues PackTableOptions(const TableDescriptor& table) {
   NamedValues fields;
   if (!table.enforces_foreign_keys) fields.push_back(ForeignKeysOffOption());
-  if (table.streamed) fields.emplace_back(kStreamedOption, "");
+  if (table.streamed) {
+    fields.emplace_back(kStreamedOption, table.logs_in_tablespace ? kLogInTablespace : "");
+  }
   return table.stored_order.Merge(std::move(fields), table.options);
 }
 
@@ -30,6 +33,7 @@ void UnpackTableOptions(NamedValues stored, TableDescriptor* table) {
   for (const auto& [name, value] : fields) {
     if (name == kStreamedOption) {
       table->streamed = true;
+      table->logs_in_tablespace = value == kLogInTablespace;
     } else {
       table->enforces_foreign_keys = false;
     }

@@ -48,7 +48,7 @@ Relation Renumbering::Of(const Relation& relation) {
   Relation copy = VisitReferences(relation, this);
   if (AsTable(copy) == nullptr) return copy;
   auto table = std::make_shared<TableDescriptor>(*AsTable(copy));
-  table->streamed = false;
+  table->streamed = table->logs_in_tablespace = false;
   return TablePtr(std::move(table));
 }
 

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "sql/changes/log_format.h"
+
 namespace steno::sql {
 namespace {
 
@@ -26,7 +28,9 @@ void ChangeWindow::Add(const StreamTable* table, std::vector<kv::Change> changes
 
 void ChangeWindow::Sort() {
   std::ranges::sort(changes_, {}, [](const StreamChange& one) {
-    return std::tuple(one.change.ts, one.table == nullptr, kv::KeyView(one.change.key));
+    const bool is_chunk = one.table == nullptr;
+    const kv::KeyView key = one.change.key;
+    return std::tuple(one.change.ts, is_chunk, is_chunk ? LogChunkOrder(key) : key);
   });
 }
 

@@ -34,7 +34,8 @@ class ChangeWindow {
   // Lowers upto() so that at most half of bytes() remain, or only the first of several commits.
   // REQUIRES: bytes() > 0.
   void Halve();
-  // Returns the changes ordered by timestamp. Within one, rows precede the log, each by key.
+  // Returns the changes ordered by timestamp. Within one, rows come first, by key, and then
+  // the chunks of all logs in the order in which they were written.
   std::vector<StreamChange> Take();
 
  private:

@@ -1,15 +1,18 @@
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <map>
 #include <numeric>
 
 #include "base/rng.h"
 #include "sql/catalog/replication/streamed_tables.h"
-#include "sql/changes/catalog_commit.h"
 #include "sql/changes/confirmations.h"
+#include "sql/changes/log_merger.h"
 #include "sql/changes/pgoutput_reader.h"
 #include "sql/changes/replication_protocol.h"
-#include "sql/changes/unlogged_history.h"
+#include "sql/changes/upgrade/catalog_commit.h"
+#include "sql/changes/upgrade/net_effects.h"
+#include "sql/changes/upgrade/unlogged_history.h"
 #include "sql/testing/test_catalog.h"
 
 namespace steno::sql {
@@ -107,6 +110,32 @@ TEST(LogParser, ReadsEntriesThatAreCutAnywhere) {
   }
 }
 
+TEST(LogMerger, JoinsLogsInOrderAndFollowsReferences) {
+  const auto chunk = [](kv::TablespaceId log, uint64_t number, std::string text) {
+    return kv::Change{LogChunkKey({7, log}, kv::Timestamp(1), {}, number), {}, {}, std::move(text)};
+  };
+  kv::Change reference = chunk(0, 3, "");
+  reference.key = LogReferenceKey(reference.key, 20);
+  std::map<kv::TablespaceId, std::vector<kv::Change>> logs = {
+      {0, {chunk(0, 1, "b"), reference, chunk(0, 6, "e")}},
+      {10, {chunk(10, 0, "a"), chunk(10, 5, "d")}},
+      {20, {chunk(20, 2, "unpublished"), chunk(20, 4, "c")}}};
+  std::string joined;
+  for (LogMerger merger({0, 10});;) {
+    if (const auto needed = merger.NeededPage()) {
+      const auto& log = logs.at(needed->log);
+      const auto next = std::ranges::lower_bound(log, needed->from, {}, &kv::Change::key);
+      merger.Add(needed->log,
+                 next == log.end() ? kv::ChangePage() : kv::ChangePage{{*next}, next->key + '\0'});
+    } else if (const auto text = merger.Take()) {
+      joined += *text;
+    } else {
+      break;
+    }
+  }
+  EXPECT_EQ(joined, "abcde");
+}
+
 TEST_F(ChangesTest, AWindowShrinksByWholeCommits) {
   ChangeWindow window(kv::Timestamp(9), kv::Timestamp(100));
   window.Add(table(),
@@ -171,14 +200,14 @@ TEST_F(ChangesTest, FindsTablesThatHadNoMarkBetweenTwoLooks) {
   EXPECT_EQ(last({unmarked_before(6), published_before({}, 5)}, kPublished), 6U);
 }
 
-TEST_F(ChangesTest, OnlyInheritedRegionsAllowALog) {
+TEST_F(ChangesTest, OnlyInheritedRegionsAllowTheDefaultLog) {
   descriptor_.tablespace = 16400;
   Tablespaces all;
   all[kv::kDefaultTablespace].goal.regions = {"eu"};
   all[16400].goal.home = "eu";
-  EXPECT_FALSE(IsKeptOutOfLog(descriptor_, all));
+  EXPECT_FALSE(NeedsLogInTablespace(descriptor_, all));
   all[16400].goal.regions = {"eu"};
-  EXPECT_TRUE(IsKeptOutOfLog(descriptor_, all));
+  EXPECT_TRUE(NeedsLogInTablespace(descriptor_, all));
 }
 
 TEST_F(ChangesTest, TellsARewriteFromTruncate) {

@@ -1,5 +1,6 @@
 #include "sql/changes/log_format.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/encoding.h"
@@ -13,12 +14,12 @@
 namespace steno::sql {
 namespace {
 
-kv::Key LogKey(DescriptorId database, char tag) {
-  return kv::keys::IndexPrefix(kv::keys::InDefaultTablespace(kOperationLogId), database) + tag;
+kv::Key LogKey(OperationLogId log, char tag) {
+  return kv::keys::IndexPrefix({log.tablespace, kOperationLogId}, log.database) + tag;
 }
 
-kv::Key TimedLogKey(DescriptorId database, char tag, kv::Timestamp time) {
-  kv::Key key = LogKey(database, tag);
+kv::Key TimedLogKey(OperationLogId log, char tag, kv::Timestamp time) {
+  kv::Key key = LogKey(log, tag);
   EncodeUint64(time.raw(), &key);
   return key;
 }
@@ -69,25 +70,45 @@ SqlStatus LogParser::Finish() const {
   return read_ == bytes_.size() ? SqlStatus() : CorruptLog();
 }
 
-kv::Key LogChunkPrefix(DescriptorId database, kv::Timestamp time, const kv::TxnId& transaction) {
-  kv::Key key = TimedLogKey(database, kv::kLogChunkTag, time);
+kv::Key LogChunkKey(OperationLogId log, kv::Timestamp time, const kv::TxnId& transaction,
+                    uint64_t number) {
+  kv::Key key = TimedLogKey(log, kv::kLogChunkTag, time);
   EncodeUint64(transaction.high, &key);
   EncodeUint64(transaction.low, &key);
+  EncodeUint64(number, &key);
   return key;
 }
 
-kv::Span LogChunks(DescriptorId database, kv::Timestamp upto) {
-  return {LogKey(database, kv::kLogChunkTag),
-          upto == kv::Timestamp::Max() ? LogKey(database, kv::kLogChunkTag + 1)
-                                       : TimedLogKey(database, kv::kLogChunkTag, upto.Next())};
+kv::Span LogChunks(OperationLogId log, kv::Timestamp upto) {
+  return {LogKey(log, kv::kLogChunkTag), upto == kv::Timestamp::Max()
+                                             ? LogKey(log, kv::kLogChunkTag + 1)
+                                             : TimedLogKey(log, kv::kLogChunkTag, upto.Next())};
+}
+
+kv::KeyView LogChunkOrder(kv::KeyView key) {
+  return key.substr(kv::keys::IndexPrefixOf(key).size());
+}
+
+kv::Key LogReferenceKey(kv::Key chunk_key, kv::TablespaceId to) {
+  EncodeUint64(to, &chunk_key);
+  return chunk_key;
+}
+
+std::optional<kv::TablespaceId> ReferencedLog(kv::KeyView chunk_key) {
+  constexpr size_t kOrderBytes = 1 + (4 * sizeof(uint64_t));
+  kv::KeyView rest = LogChunkOrder(chunk_key);
+  rest.remove_prefix(std::min(kOrderBytes, rest.size()));
+  uint64_t tablespace = 0;
+  if (!DecodeUint64(&rest, &tablespace)) return std::nullopt;
+  return static_cast<kv::TablespaceId>(tablespace);
 }
 
 kv::Key CatalogUndoPrefix(DescriptorId database, kv::Timestamp commit) {
-  return TimedLogKey(database, 'c', commit);
+  return TimedLogKey({database}, 'c', commit);
 }
 
 kv::Key LogStateKey(DescriptorId database) {
-  return LogKey(database, 's');
+  return LogKey({database}, 's');
 }
 
 kv::Span DecodingCatalogSpan() {

@@ -1,12 +1,18 @@
-// The keys and values of a database's operation log.
+// The keys and values of a database's operation logs.
 //
-//   o <time> <transaction> <number>   a chunk of the transaction's entries
-//   c <commit> <catalog key>          the value that the commit replaced (replication/log_reader.h)
-//   s                                 the LogState
+//   o <time> <transaction> <number>                a chunk of the transaction's entries
+//   o <time> <transaction> <number> <tablespace>   a log reference: an empty chunk, see below
+//   c <commit> <catalog key>                       the value that the commit replaced
+//   s                                              the LogState (replication/log_reader.h)
 //
-// A transaction's chunks, joined in key order, are its entries; an entry may span chunks. The
-// chunks' MVCC timestamp is the commit. `time` is a read timestamp of the transaction, and so never
-// above its commit: the log is in nearly the order in which it is read.
+// The log in pg_default has all of these. A log in another tablespace has only chunks, with the
+// rows of the tables there. A transaction numbers its chunks across the logs. Joined in that order,
+// they are its entries; an entry may span consecutive chunks of one log. The chunks' MVCC timestamp
+// is the commit. `time` is a read timestamp of the transaction, and so never above its commit: a
+// log is in nearly the order in which it is read.
+//
+// A stream reads only the logs of its tables, so that other regions cannot stop it. A transaction
+// that has changed the catalog may write to further logs, and first refers to each of them.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +23,7 @@
 
 #include "kv/api/types.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/replication/streamed_tables.h"
 #include "sql/changes/update_order.h"
 #include "sql/types/sql_error.h"
 
@@ -65,9 +72,15 @@ class LogParser {
   size_t read_ = 0;
 };
 
-kv::Key LogChunkPrefix(DescriptorId database, kv::Timestamp time, const kv::TxnId& transaction);
+kv::Key LogChunkKey(OperationLogId log, kv::Timestamp time, const kv::TxnId& transaction,
+                    uint64_t number);
 // Contains the chunks of all commits up to `upto`.
-kv::Span LogChunks(DescriptorId database, kv::Timestamp upto = kv::Timestamp::Max());
+kv::Span LogChunks(OperationLogId log, kv::Timestamp upto = kv::Timestamp::Max());
+// Returns the part of a chunk's key that orders it among the chunks of all logs.
+kv::KeyView LogChunkOrder(kv::KeyView key);
+kv::Key LogReferenceKey(kv::Key chunk_key, kv::TablespaceId to);
+// Returns nullopt if the chunk is no log reference.
+std::optional<kv::TablespaceId> ReferencedLog(kv::KeyView chunk_key);
 // The catalog key follows it.
 kv::Key CatalogUndoPrefix(DescriptorId database, kv::Timestamp commit);
 kv::Key LogStateKey(DescriptorId database);

@@ -1,12 +1,8 @@
-// Row changes, from an entry of the operation log or from the changed keys of one commit.
-//
-// The keys show only a transaction's net effect, not the order of its statements. A consumer checks
-// unique keys row by row, so deletes come first, then updates (update_order.h), then inserts.
+// Decodes and filters the changes of single rows.
 #pragma once
 
 #include <optional>
-#include <span>
-#include <vector>
+#include <string>
 
 #include "sql/changes/change_window.h"
 #include "sql/changes/log_format.h"
@@ -26,14 +22,16 @@ struct RowChange {
 SqlResult<std::optional<RowChange>> DecodeLoggedRow(const StreamTable& table,
                                                     const LogEntry& entry);
 
-inline constexpr RowOp kApplyOrder[] = {RowOp::kDelete, RowOp::kUpdate, RowOp::kInsert};
+// The same for a change of a key of the primary index.
+SqlResult<std::optional<RowChange>> DecodeRowChange(const StreamTable& table,
+                                                    const kv::Change& change);
+// Decodes an entry of the primary index. XX001.
+SqlResult<Row> DecodeChangedRow(const RowReader& reader, const kv::Key& key,
+                                const std::string& value);
 
-// Returns the published changes of a whole transaction. XX001, and the errors of row filters.
-SqlResult<std::vector<RowChange>> OrderTransaction(std::span<const StreamChange> changes);
-
-// For a transaction that does not fit in memory and is read once for each of kApplyOrder: returns
-// what `changes` contribute to `pass`. Every update of a unique key becomes a delete and an insert.
-SqlResult<std::vector<RowChange>> ChangesOfPass(const StreamTable& table,
-                                                std::span<const kv::Change> changes, RowOp pass);
+// Whether the table publishes both deletes and inserts.
+bool MaySplitUpdates(const StreamTable& table);
+// The parts of an update are a delete and an insert, if MaySplitUpdates.
+std::optional<RowChange> PartOfChange(RowChange row, UpdatePart part);
 
 }  // namespace steno::sql

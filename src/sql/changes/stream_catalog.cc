@@ -220,6 +220,9 @@ SqlResult<std::shared_ptr<const StreamCatalog>> StreamCatalog::Make(
     ASSIGN_OR_RETURN(catalog->tables_.emplace_back(),
                      MakeStreamTable(snapshot, covering, with_generated_columns));
   }
+  for (const StreamTable& table : catalog->tables_) {
+    catalog->logs_.insert(OperationLogOf(*table.stored).tablespace);
+  }
   catalog->snapshot_ = std::move(snapshot);
   catalog->database_ = database;
   catalog->settings_ = settings;
@@ -330,13 +333,14 @@ Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database
   const Tablespaces tablespaces = TablespacesOf(snapshot);
   Mismarked mismarked;
   for (const auto& [id, table] : tables) {
-    bool captured = IsCapturedIn(tables, *table, PublicationsOf(snapshot, database), capture);
-    if (captured && IsKeptOutOfLog(*table, tablespaces)) {
-      mismarked.kept_out.push_back(id);
-      captured = false;
+    const bool is_confined = NeedsLogInTablespace(*table, tablespaces);
+    if (!IsCapturedIn(tables, *table, PublicationsOf(snapshot, database), capture)) {
+      if (table->streamed) mismarked.needless.push_back(id);
+    } else if (!table->streamed) {
+      (is_confined ? mismarked.confined : mismarked.unmarked).push_back(id);
+    } else if (is_confined && !table->logs_in_tablespace) {
+      mismarked.unmarked.push_back(id);
     }
-    if (captured == table->streamed) continue;
-    (captured ? mismarked.unmarked : mismarked.needless).push_back(id);
   }
   return mismarked;
 }

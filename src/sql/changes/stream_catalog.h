@@ -5,6 +5,7 @@
 #include <array>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -62,6 +63,8 @@ class StreamCatalog final : public OwnTypes {
 
   const CatalogSnapshot& snapshot() const { return *snapshot_; }
   const std::vector<StreamTable>& tables() const { return tables_; }
+  // The tablespaces whose operation logs have the changes. pg_default is always the first.
+  const std::set<kv::TablespaceId>& logs() const { return logs_; }
   // Both return null if the stream does not carry the table.
   const StreamTable* FindStored(DescriptorId id) const;
   const StreamTable* FindPublished(DescriptorId id) const;
@@ -85,6 +88,7 @@ class StreamCatalog final : public OwnTypes {
   std::vector<StreamTable> tables_;                    // by the id of the stored table
   mutable std::map<DescriptorId, TypePtr> row_types_;  // by the id of the table or view
   DescriptorId database_ = 0;
+  std::set<kv::TablespaceId> logs_ = {kv::kDefaultTablespace};
   mutable std::map<std::vector<std::string>, std::shared_ptr<const StreamNames>> names_by_path_;
 };
 
@@ -93,9 +97,9 @@ using CatalogEntries = std::map<kv::Key, std::string>;
 // An empty value erases the entry.
 void SetCatalogEntry(kv::KeyView key, std::string_view value, CatalogEntries* entries);
 
-// Whether a commit's changes of the table come from the operation log. If it gains or loses its
-// mark in the commit, the log may lack some, so they come from its rows' versions. `after` is null
-// unless the commit changes the catalog.
+// Whether a commit's changes of the table come from the operation log, as all do from cluster
+// format 9 on. If it gains or loses its mark in the commit, the log may lack some, so they come
+// from its rows' versions (upgrade/). `after` is null unless the commit changes the catalog.
 bool ComesFromLog(const TableDescriptor& table, const StreamCatalog& before,
                   const StreamCatalog* after);
 
@@ -106,9 +110,11 @@ bool IsCapturedIn(const std::map<DescriptorId, TablePtr>& tables, const TableDes
                   const Publications& publications, Capture capture);
 
 struct Mismarked {
-  std::vector<DescriptorId> unmarked;  // a slot can stream them, but they are not streamed tables
-  std::vector<DescriptorId> needless;  // the opposite, or they must not be streamed tables
-  std::vector<DescriptorId> kept_out;  // a slot can stream them, but only from their rows' versions
+  // A slot can stream them, but they have no mark, or one for a log outside their regions.
+  std::vector<DescriptorId> unmarked;
+  // Tables with regions that lack a mark. They can get one only from cluster format 9 on.
+  std::vector<DescriptorId> confined;
+  std::vector<DescriptorId> needless;  // they have a mark, but no slot can stream them
 };
 Mismarked MismarkedTables(const CatalogSnapshot& snapshot, DescriptorId database, Capture capture);
 

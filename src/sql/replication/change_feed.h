@@ -1,26 +1,20 @@
 // ChangeFeed: the commits of a database in timestamp order, as messages of an output plugin.
 //
-//   operation log ─► ChangeWindow ─┬─► LogDecoder ───────┬─► OutputPlugin ─► FeedConsumer
-//   row versions  ─►    by time    └─► OrderTransaction ─┘
-//
-// Row versions are read only for tables that were not streamed tables at the time, or that are
-// bound to regions. They yield a commit's net effect. It follows the log, except for the deletes of
-// partitions whose rows can move to logged ones.
+//   operation logs ─► ChangeWindow, by time ─► LogDecoder ─► OutputPlugin ─► FeedConsumer
 //
 // Each Advance reads one window. A window ends before the next commit that changes the catalog;
-// that commit is a window of its own, in which tables may also be truncated, created or rewritten.
-// Of a commit that does not fit in memory, the log is read page by page, and row versions three
-// times: for deletes, updates and inserts.
+// that commit is a window of its own. A commit that does not fit in memory is read page by page.
+// Positions from before cluster format 9 may also need upgrade/net_effect_feed.h.
 //
 // Thread-compatible.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <span>
 #include <vector>
 
-#include "sql/changes/catalog_commit.h"
 #include "sql/changes/change_window.h"
 #include "sql/changes/log_decoder.h"
 #include "sql/changes/output_plugin.h"
@@ -64,10 +58,7 @@ class ChangeFeed {
   bool full() const { return options_.messages_max > 0 && queue_.total() >= options_.messages_max; }
 
  private:
-  using Tables = std::vector<const StreamTable*>;
-  using TableSet = std::set<const StreamTable*>;
-  // Which of a commit's changed keys to send.
-  enum class ChangedKeys { kAll, kRemoved, kPresent };
+  friend class NetEffectFeed;
 
   Task<SqlResult<DecodingCatalog>> LoadCatalog(kv::Timestamp at);
   SqlResult<std::shared_ptr<const StreamCatalog>> MakeCatalog(const CatalogEntries& entries) const;
@@ -76,27 +67,18 @@ class ChangeFeed {
                                                          kv::Timestamp after, kv::Timestamp upto);
   Task<SqlStatus> FindCatalogCommits(kv::Timestamp upto);
   // Returns the chunks from the key `from` on of the commits in (resolved_, upto].
-  Task<SqlResult<kv::ChangePage>> ReadLog(kv::Key from, kv::Timestamp upto);
+  Task<SqlResult<kv::ChangePage>> ReadLog(kv::TablespaceId log, kv::Key from, kv::Timestamp upto);
   void AddToWindow(const StreamTable* table, std::vector<kv::Change> changes, ChangeWindow* window);
-  Task<SqlStatus> Gather(Tables tables, ChangeWindow* window);
   Task<SqlStatus> GatherLog(ChangeWindow* window);
 
   Task<SqlStatus> AdvanceBy(uint64_t length);
   Task<SqlStatus> SendWindow(kv::Timestamp upto);
-  // Returns the tables of `plan` whose deletes must precede the log.
-  Task<SqlResult<TableSet>> FindEarlyTables(const CatalogCommit* plan, const StreamCatalog* after);
+  Task<SqlStatus> SendChunks(kv::Timestamp commit, std::span<const StreamChange> chunks);
+  // These three send the commit at resolved_.Next().
   Task<SqlStatus> SendCatalogCommit();
-  // Here and below, the deletes of the tables in `early` precede the log.
-  Task<SqlStatus> SendCommit(std::span<const StreamChange> changes, const TableSet* early);
-  // These six send parts of the commit at resolved_.Next().
+  Task<SqlStatus> SendLogOfCatalogCommit(const DecodingCatalog* next);
   Task<SqlStatus> SendLogInPages(const StreamCatalog* after);
-  Task<SqlStatus> SendEarlyDeletes(Tables tables, const TableSet* early);
-  // Leaves out what SendEarlyDeletes has sent.
-  Task<SqlStatus> SendChangesOf(Tables tables, const TableSet* early);
-  Task<SqlStatus> SendInPasses(Tables tables, const TableSet* early);
-  Task<SqlStatus> SendPass(const StreamTable* table, RowOp pass, ChangedKeys keys);
-  Task<SqlStatus> SendAllRows(const StreamTable* table, RowOp op);
-  Task<SqlStatus> SendRows(kv::Timestamp commit, SqlResult<std::vector<RowChange>> rows);
+  void SwapCatalog(DecodingCatalog* other);
   LogDecoder NewDecoder(kv::Timestamp commit, const StreamCatalog* after);
   Task<SqlStatus> SendIfFull();
   void EndCommit(kv::Timestamp commit);
@@ -108,7 +90,7 @@ class ChangeFeed {
   MemoryShare memory_;
   MessageQueue queue_;
   CommitWriter writer_;
-  LogScanner old_log_;
+  std::map<kv::TablespaceId, LogScanner> old_logs_;
   DecodingCatalog catalog_;  // as of resolved_
   kv::Timestamp resolved_;
   kv::Timestamp catalog_read_;               // catalog_commits_ is complete up to this time

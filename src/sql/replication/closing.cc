@@ -44,7 +44,20 @@ Task<SqlResult<std::map<DescriptorId, Capture>>> ReadCapturesOfSlots(kv::Db* db)
 
 bool IsStreamedFromVersions(const Mismarked& tables, DescriptorId id) {
   return std::ranges::binary_search(tables.unmarked, id) ||
-         std::ranges::binary_search(tables.kept_out, id);
+         std::ranges::binary_search(tables.confined, id);
+}
+
+// The tablespaces other than pg_default that have an operation log which slots of `database` read.
+std::set<kv::TablespaceId> ConfinedLogsOf(const CatalogSnapshot& snapshot, DescriptorId database,
+                                          const Mismarked& tables) {
+  std::set<kv::TablespaceId> logs;
+  for (const TablePtr& table : snapshot.tables) {
+    if (table->database_id == database && table->logs_in_tablespace &&
+        !std::ranges::binary_search(tables.needless, table->id)) {
+      logs.insert(table->tablespace);
+    }
+  }
+  return logs;
 }
 
 }  // namespace
@@ -63,20 +76,23 @@ Task<SqlStatus> ClosePast(kv::Db* db, std::vector<kv::Span> spans) {
 }
 
 Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
-  std::vector<kv::Span> log(1, LogChunks(database));
+  std::vector<kv::Span> log(1, LogChunks({database}));
   const SqlStatus closed = co_await ClosePast(env.db, std::move(log));
   CO_RETURN_IF_ERROR(closed);
   CO_ASSIGN_OR_RETURN(const auto snapshot, co_await CloseCatalog(env));
   std::set<TableKeyId> ids;
   for (const TablePtr& table : snapshot->tables) {
-    if (table->database_id == database && IsPublishable(*table)) ids.insert(table->key_id());
+    if (table->database_id != database || !IsPublishable(*table)) continue;
+    ids.insert(table->key_id());
+    if (table->logs_in_tablespace) ids.emplace(table->tablespace, kOperationLogId);
   }
   if (ids.empty()) co_return closed;
   // One span in a tablespace takes a request for each range instead of one for each table.
   std::vector<kv::Span> tables;
   for (const TableKeyId id : ids) {
-    kv::Span span = kv::keys::TableSpan(id);
-    if (tables.empty() || kv::keys::TablespaceOf(tables.back().start) != id.tablespace) {
+    const bool is_log = id.id == kOperationLogId;
+    kv::Span span = is_log ? LogChunks({database, id.tablespace}) : kv::keys::TableSpan(id);
+    if (tables.empty() || is_log || kv::keys::TablespaceOf(tables.back().start) != id.tablespace) {
       tables.push_back(std::move(span));
     } else {
       tables.back().end = std::move(span.end);
@@ -91,6 +107,9 @@ Task<SqlStatus> ClosePastOfDatabase(ReplicationEnv env, DescriptorId database) {
   const Capture capture = captures.contains(database) ? captures.at(database) : Capture::kAllTables;
   const Mismarked mismarked = MismarkedTables(*snapshot, database, capture);
   tables.clear();
+  for (const kv::TablespaceId tablespace : ConfinedLogsOf(*snapshot, database, mismarked)) {
+    tables.push_back(LogChunks({database, tablespace}));
+  }
   for (const TablePtr& table : snapshot->tables) {
     if (!ids.contains(table->key_id())) continue;
     if (table->streamed || IsStreamedFromVersions(mismarked, table->id))
@@ -106,12 +125,16 @@ Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env, DescriptorId own_database) 
   std::vector<kv::Span> spans;
   std::map<kv::TablespaceId, std::vector<kv::Span>> confined_elsewhere;
   for (const auto& [database, capture] : captures) {
-    spans.push_back(LogChunks(database));
+    spans.push_back(LogChunks({database}));
     const Mismarked tables = MismarkedTables(*snapshot, database, capture);
+    for (const kv::TablespaceId tablespace : ConfinedLogsOf(*snapshot, database, tables)) {
+      (database == own_database ? spans : confined_elsewhere[tablespace])
+          .push_back(LogChunks({database, tablespace}));
+    }
     for (const TablePtr& table : snapshot->tables) {
       if (!IsStreamedFromVersions(tables, table->id)) continue;
       kv::Span span = kv::keys::TableSpan(table->key_id());
-      if (database != own_database && std::ranges::binary_search(tables.kept_out, table->id)) {
+      if (database != own_database && std::ranges::binary_search(tables.confined, table->id)) {
         confined_elsewhere[table->tablespace].push_back(std::move(span));
       } else {
         spans.push_back(std::move(span));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <span>
 #include <utility>
@@ -10,10 +11,12 @@
 #include "base/log.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
+#include "kv/api/tablespace_records.h"
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/upgrade/steps.h"
 #include "sql/changes/log_format.h"
-#include "sql/changes/unlogged_history.h"
+#include "sql/changes/upgrade/unlogged_history.h"
 #include "sql/replication/log_reader.h"
 #include "sql/replication/slots.h"
 #include "sql/schema/database/publications.h"
@@ -42,15 +45,24 @@ struct MarkChange {
   DescriptorId database = 0;
   int32_t process = 0;
   bool streamed = false;
-  // What it was decided by.
-  Capture capture = Capture::kNone;
-  std::string publications;
 };
 
 Task<void> LosePatience(std::shared_ptr<kv::Txn> txn, std::shared_ptr<std::atomic<bool>> waiting) {
   for (co_await Sleep(kMarkPatienceNs); *waiting; co_await Sleep(kMarkPatienceNs)) {
     co_await txn->StopWaiting();
   }
+}
+
+// DDL and new slots rely on the marks that they find, so a mark's removal reads its reasons again.
+Task<SqlStatus> UnmarkUnlessCaptured(TableDescriptor* table, kv::Txn* txn) {
+  CO_ASSIGN_OR_RETURN(auto captures, co_await LoadCaptures(txn));
+  CO_ASSIGN_OR_RETURN(const Publications publications,
+                      co_await ReadPublications(table->database_id, /*lock=*/false, txn));
+  CO_ASSIGN_OR_RETURN(
+      const bool is_captured,
+      co_await ReadIsCaptured(table->id, captures[table->database_id], &publications, txn));
+  if (!is_captured) table->streamed = table->logs_in_tablespace = false;
+  co_return SqlStatus();
 }
 
 // Returns false if the table is in use. The locks only spare its writers a 40001.
@@ -73,13 +85,15 @@ Task<SqlResult<bool>> ChangeMark(const MarkChange* change, std::shared_ptr<kv::T
   }
   CO_ASSIGN_OR_RETURN(auto stored, co_await Catalog::ReadDescriptor(txn.get(), id, /*lock=*/false));
   auto* const table = stored.has_value() ? std::get_if<TableDescriptor>(&*stored) : nullptr;
-  if (table == nullptr || table->streamed == change->streamed) co_return true;
-  if (change->streamed) {
-    // It may have moved since it was found. The next round sees that.
-    CO_ASSIGN_OR_RETURN(const bool is_kept_out, co_await ReadIsKeptOutOfLog(table, txn.get()));
-    if (is_kept_out) co_return false;
+  if (table == nullptr) co_return true;
+  const std::pair before(table->streamed, table->logs_in_tablespace);
+  Task<SqlStatus> set =
+      change->streamed ? SetStreamedMark(table, txn.get()) : UnmarkUnlessCaptured(table, txn.get());
+  CO_RETURN_IF_ERROR(co_await set);
+  // It may have moved or been published since it was found. The next round sees that.
+  if (before == std::pair(table->streamed, table->logs_in_tablespace)) {
+    co_return table->streamed == change->streamed;
   }
-  table->streamed = change->streamed;
   ++table->version;
   PutDescriptor(txn.get(), *stored);
   co_return true;
@@ -90,16 +104,6 @@ Task<SqlResult<std::vector<DescriptorId>>> ChangeMarksIn(const MarkChange* chang
                                                          std::shared_ptr<kv::Txn> txn,
                                                          std::vector<DescriptorId> ids,
                                                          kv::WaitPolicy wait) {
-  if (!change->streamed) {
-    // A new slot or publication relies on the marks that it finds.
-    CO_ASSIGN_OR_RETURN(auto captures, co_await LoadCaptures(txn.get()));
-    CO_ASSIGN_OR_RETURN(const Publications publications,
-                        co_await ReadPublications(change->database, /*lock=*/false, txn.get()));
-    if (captures[change->database] != change->capture ||
-        EncodePublications(publications) != change->publications) {
-      co_return ids;
-    }
-  }
   std::vector<DescriptorId> left;
   for (const DescriptorId id : ids) {
     CO_ASSIGN_OR_RETURN(const bool done, co_await ChangeMark(change, txn, id, wait));
@@ -143,18 +147,22 @@ Task<SqlResult<bool>> ChangeMarks(const MarkChange* change, std::vector<Descript
   co_return all;
 }
 
-// Completes `change` but for `streamed`.
-Task<SqlResult<Mismarked>> FindMismarked(MarkChange* change) {
+// `confined` of the result has only the tables that cannot be marked.
+Task<SqlResult<Mismarked>> FindMismarked(const MarkChange* change) {
   const std::unique_ptr<kv::Txn> txn =
       change->env.db->Begin({.label = "replication", .read_only = true});
   auto captures = co_await LoadCaptures(txn.get());
   const auto snapshot = co_await change->env.catalog->LoadSnapshot(txn.get());
+  const kv::KvResult<ClusterFormat> format = co_await ReadStoredFormat(txn.get());
   co_await txn->Rollback();
   CO_RETURN_IF_ERROR(captures);
   CO_RETURN_IF_ERROR(snapshot);
-  change->capture = (*captures)[change->database];
-  change->publications = EncodePublications(PublicationsOf(**snapshot, change->database));
-  co_return MismarkedTables(**snapshot, change->database, change->capture);
+  if (!format.has_value()) co_return FromKvError(format.error());
+  Mismarked tables = MismarkedTables(**snapshot, change->database, (*captures)[change->database]);
+  if (*format >= ClusterFormat::kNinth) {
+    std::ranges::copy(std::exchange(tables.confined, {}), std::back_inserter(tables.unmarked));
+  }
+  co_return tables;
 }
 
 // --- One round for one database ---
@@ -163,6 +171,7 @@ struct LogRound {
   ReplicationEnv env;
   DescriptorId database = 0;
   bool is_due = false;
+  bool is_repeated = false;  // the last round has not deleted all that it released
   LogState state = {};
   std::vector<Slot> slots = {};  // that are not lost
 };
@@ -248,6 +257,7 @@ Task<SqlStatus> BeginRoundIn(kv::Txn* txn, LogRound* round) {
     capture = std::max(capture, slot.capture());
     passed = std::min(passed, kv::Timestamp(slot.confirmed).Prev());
   }
+  round->is_repeated = state.deleted < state.released;
   state.released = std::max(state.released, passed);
   state.due = now.Plus(MaintenanceEveryUs(env) * 9 / 10);
   CO_RETURN_IF_ERROR(co_await ArchiveCatalog(txn, round, now));
@@ -265,24 +275,25 @@ Task<SqlStatus> DeleteChunksIn(kv::Txn* txn, const kv::ChangePage* page) {
 }
 
 // Clearing a span would be cheaper, but a long transaction may yet commit a chunk anywhere.
-Task<SqlStatus> DeleteReleasedChunks(const LogRound* round) {
+Task<SqlStatus> DeleteReleasedChunksIn(kv::TablespaceId log, const LogRound* round) {
   kv::Db* const db = round->env.db;
   const LogState& state = round->state;
   LogScanner scanner(db);
-  kv::Span span = LogChunks(round->database, state.released);
-  bool is_old = false;
+  kv::Span span = LogChunks({round->database, log}, state.released);
+  // While another log is unavailable, the history would yield the same chunks in each round.
+  bool scans = round->is_repeated;
   for (bool resumes = false; state.deleted < state.released; resumes = true) {
     SqlResult<kv::ChangePage> page = kv::ChangePage();
-    if (!is_old) {
+    if (!scans) {
       auto recent = co_await db->Changes(span, state.deleted, state.released);
       if (recent.has_value()) {
         page = *std::move(recent);
       } else {
         page = FeedError(recent.error());
       }
-      is_old = !page.has_value() && page.error().sqlstate == kHistoryGoneState;
+      scans = !page.has_value() && page.error().sqlstate == kHistoryGoneState;
     }
-    if (is_old) page = co_await scanner.Read(span, resumes, state.deleted, state.released);
+    if (scans) page = co_await scanner.Read(span, resumes, state.deleted, state.released);
     CO_RETURN_IF_ERROR(page);
     TxnStep step = [&page](kv::Txn* txn) { return DeleteChunksIn(txn, &*page); };
     CO_RETURN_IF_ERROR(co_await CommitWithRetries(db, std::move(step)));
@@ -290,6 +301,26 @@ Task<SqlStatus> DeleteReleasedChunks(const LogRound* round) {
     span.start = *page->resume;
   }
   co_return SqlStatus();
+}
+
+// Any tablespace may have entries, also one that was dropped or has no regions any more. One that
+// is unavailable must not keep the other logs from shrinking.
+Task<SqlStatus> DeleteReleasedChunks(const LogRound* round) {
+  SqlStatus outcome = co_await DeleteReleasedChunksIn(kv::kDefaultTablespace, round);
+  const std::unique_ptr<kv::Txn> txn =
+      round->env.db->Begin({.label = "replication", .read_only = true});
+  const kv::KvResult<ClusterFormat> format = co_await ReadStoredFormat(txn.get());
+  const auto tablespaces = co_await kv::ReadTablespaceRecords(txn.get());
+  co_await txn->Rollback();
+  if (!format.has_value()) co_return FromKvError(format.error());
+  if (!tablespaces.has_value()) co_return FromKvError(tablespaces.error());
+  if (*format < ClusterFormat::kNinth) co_return outcome;
+  for (const auto& entry : *tablespaces) {
+    if (entry.first == kv::kDefaultTablespace) continue;
+    const SqlStatus deleted = co_await DeleteReleasedChunksIn(entry.first, round);
+    if (outcome.has_value()) outcome = deleted;
+  }
+  co_return outcome;
 }
 
 Task<SqlStatus> DeleteSpanIn(kv::Txn* txn, kv::Span span) {
@@ -323,7 +354,7 @@ Task<SqlStatus> EndRoundIn(kv::Txn* txn, const LogRound* round, bool unused) {
 Task<SqlResult<bool>> MaintainCatalog(const LogRound* round) {
   const ReplicationEnv& env = round->env;
   const DescriptorId database = round->database;
-  MarkChange change{env, database, kMaintenanceProcess, /*streamed=*/true, Capture::kNone, ""};
+  MarkChange change{env, database, kMaintenanceProcess, /*streamed=*/true};
   CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
   CO_RETURN_IF_ERROR(co_await ChangeMarks(&change, tables.unmarked));
   change.streamed = false;
@@ -362,11 +393,11 @@ Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture) {
 
 Task<SqlResult<MarkOutcome>> MarkTables(ReplicationEnv env, DescriptorId database,
                                         int32_t process) {
-  MarkChange change{env, database, process, /*streamed=*/true, Capture::kNone, ""};
+  MarkChange change{env, database, process, /*streamed=*/true};
   CO_ASSIGN_OR_RETURN(const Mismarked tables, co_await FindMismarked(&change));
   CO_ASSIGN_OR_RETURN(const bool all_marked, co_await ChangeMarks(&change, tables.unmarked));
   if (!all_marked) co_return MarkOutcome::kSomeAreBusy;
-  co_return tables.kept_out.empty() ? MarkOutcome::kAll : MarkOutcome::kAllThatMayBeLogged;
+  co_return tables.confined.empty() ? MarkOutcome::kAll : MarkOutcome::kAllThatMayBeLogged;
 }
 
 Task<SqlStatus> MaintainLogs(ReplicationEnv env) {

@@ -1,10 +1,11 @@
-// The life of a database's operation log. It begins with the first slot and ends after the last.
+// The life of a database's operation logs. It begins with the first slot and ends after the last.
 //
 // Every few seconds one node
 // - marks the tables that a slot can stream, where DDL or the slot's creation has not, and removes
-//   the marks that no slot needs, or that a tablespace forbids;
+//   the marks that no slot needs;
 // - copies the catalog's replaced values beside the log (log_reader.h);
-// - makes slots retain row versions if a table has had no mark since the last round;
+// - makes slots retain row versions if a table has had no mark since the last round, as happens
+//   before cluster format 9;
 // - deletes what all slots have passed.
 #pragma once
 
@@ -18,7 +19,7 @@ Task<SqlStatus> OpenLog(kv::Txn* txn, DescriptorId database, Capture capture);
 
 enum class MarkOutcome : uint8_t {
   kAll,
-  kAllThatMayBeLogged,  // see IsKeptOutOfLog
+  kAllThatMayBeLogged,  // before cluster format 9: see NeedsLogInTablespace
   kSomeAreBusy,
 };
 // Marks the tables that the slots can stream. It briefly waits for each table's writers, with table

@@ -104,7 +104,10 @@ SlotUser ReplicationSession::NewSlotUser() const {
 
 Task<SqlResult<uint64_t>> ReplicationSession::CreateSlot(std::string name, std::string plugin,
                                                          bool temporary, bool failover,
-                                                         bool may_wait) {
+                                                         const kv::Txn* open) {
+  // The slot could fail that transaction's commit (MarkStreamedTables).
+  if (open != nullptr && open->HasBufferedWriteIn(CatalogSpan())) co_return SlotAfterWrites();
+  const bool may_wait = open == nullptr || !MayHoldLocks(*open);
   Slot slot;
   slot.name = name;
   slot.plugin = std::move(plugin);
@@ -234,10 +237,10 @@ Task<SqlStatus> ReplicationSession::RunCreate(ReplicationCommand command,
              : "CREATE_REPLICATION_SLOT ... (SNAPSHOT 'export') must not be called inside a "
                "transaction");
   }
-  const bool may_wait = !host_.in_transaction_block() || !MayHoldLocks(*host_.transaction());
+  const kv::Txn* const open = host_.in_transaction_block() ? host_.transaction() : nullptr;
   CO_ASSIGN_OR_RETURN(const uint64_t start,
                       co_await CreateSlot(command.slot, command.plugin, command.temporary,
-                                          command.failover.value_or(false), may_wait));
+                                          command.failover.value_or(false), open));
 
   const std::string snapshot = FormatSnapshotId(start - 1);
   if (uses) {
@@ -299,10 +302,9 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::RunFunction(ReplicationCal
   } else if (call.kind == CallKind::kAdvanceSubscription) {
     status = co_await AdvanceSubscription(host_.transaction(), call);
   } else if (call.kind == CallKind::kCreateSlot) {
-    const bool may_wait = !MayHoldLocks(*host_.transaction());
-    CO_ASSIGN_OR_RETURN(
-        const uint64_t start,
-        co_await CreateSlot(call.slot, call.plugin, call.temporary, call.failover, may_wait));
+    CO_ASSIGN_OR_RETURN(const uint64_t start,
+                        co_await CreateSlot(call.slot, call.plugin, call.temporary, call.failover,
+                                            host_.transaction()));
     rows.emplace_back().push_back(Datum::String(call.slot));
     rows.back().push_back(FromLsn(start));
   } else if (call.kind == CallKind::kCopySlot) {
@@ -336,16 +338,16 @@ Task<SqlResult<std::vector<Row>>> ReplicationSession::EmitMessage(const Replicat
   kv::Timestamp position = env_.db->Now();
   if (capture != Capture::kNone && transactional) {
     kv::Txn* const txn = host_.transaction();
-    host_.log->Append(txn, database, entry);
+    host_.log->Append(txn, {database}, entry);
     // A transaction that reads the past keeps no writes.
-    if (host_.in_transaction_block() && !txn->HasBufferedWriteIn(LogChunks(database))) {
+    if (host_.in_transaction_block() && !txn->HasBufferedWriteIn(LogChunks({database}))) {
       co_return errors::ReadOnlyTransaction("pg_logical_emit_message()");
     }
   } else if (capture != Capture::kNone) {
     const std::unique_ptr<kv::Txn> txn = env_.db->Begin({.label = "replication"});
     OperationLog log;
     log.Begin(*txn);
-    log.Append(txn.get(), database, entry);
+    log.Append(txn.get(), {database}, entry);
     const auto committed = co_await txn->Commit();
     if (!committed.has_value()) co_return FromKvError(committed.error());
     position = committed->Next();

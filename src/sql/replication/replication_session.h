@@ -43,10 +43,10 @@ class ReplicationSession {
   // 42501 unless the current role is a superuser or, if that is enough, has REPLICATION.
   Task<SqlStatus> CheckRole(bool replication_is_enough);
   SlotUser NewSlotUser() const;
-  // Returns the slot's first position. `may_wait`: for the writers of tables that it is the first
-  // to stream, which is possible unless the session is one of them.
+  // Returns the slot's first position. It waits for the writers of tables that it is the first
+  // to stream, unless `open`, the session's transaction if any, may be one of them: 25001.
   Task<SqlResult<uint64_t>> CreateSlot(std::string name, std::string plugin, bool temporary,
-                                       bool failover, bool may_wait);
+                                       bool failover, const kv::Txn* open);
   Task<SqlStatus> CopySlot(const ReplicationCall* call, std::vector<Row>* rows);
   Task<SqlStatus> DropSlot(std::string name, bool wait);
   Task<SqlResult<SlotPtr>> Acquire(std::string name, bool wait);

@@ -224,7 +224,8 @@ Task<SqlStatus> SlotUse::Begin(bool temporary, int32_t process_id, PauseFunction
     CO_ASSIGN_OR_RETURN(const MarkOutcome marked,
                         co_await MarkTables(env, slot().database, -1 - process_id));
     logged = marked == MarkOutcome::kAll;
-    if (marked != MarkOutcome::kSomeAreBusy || !pause) break;
+    if (marked != MarkOutcome::kSomeAreBusy) break;
+    if (!pause) co_return SlotAfterWrites();
     CO_RETURN_IF_ERROR(co_await pause(kRetryUs));
   }
   const uint64_t start = env.db->Now().Next().raw();
@@ -332,6 +333,13 @@ Task<SqlStatus> SlotUse::Release() {
 
 Task<SqlStatus> SlotUse::Drop() {
   return EndSlotUse(state_, LeaseStep::kDrop);
+}
+
+SqlError SlotAfterWrites() {
+  return errors::Make(
+             sqlstate::kActiveSqlTransaction,
+             "cannot create logical replication slot in transaction that has performed writes")
+      .WithHint("Create the slot in a transaction of its own.");
 }
 
 // Row versions are kept for a day at most.

@@ -35,8 +35,8 @@ struct SlotCopy {
 class SlotUse {
  public:
   // The new slot begins at the present. If it is the first to stream a table, it waits for that
-  // table's writers, and calls `pause` meanwhile; if that is empty, such tables are left to the
-  // background. 42602, 42710, 58P01.
+  // table's writers, and calls `pause` meanwhile; if that is empty, it fails with 25001
+  // instead. 42602, 42710, 58P01.
   static Task<SqlResult<std::unique_ptr<SlotUse>>> Create(ReplicationEnv env, Slot slot,
                                                           SlotUser user, PauseFunction pause);
   // The new slot begins at the stored position of the source, which may be in use. Also 42704,
@@ -76,6 +76,9 @@ class SlotUse {
 
   const std::shared_ptr<State> state_;
 };
+
+// The 25001 of a transaction that a new slot would have to wait for.
+SqlError SlotAfterWrites();
 
 // Whether the slot lags beyond `retention_us`, or needs row versions that are about to be
 // collected. `horizon` is as kv::Db::RetentionHorizon.

@@ -10,6 +10,7 @@
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"
+#include "sql/schema/upgrade/unlogged_changes.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -102,7 +103,9 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
   CO_RETURN_IF_ERROR(co_await CheckPartitionColumns(context));
   CO_RETURN_IF_ERROR(co_await CheckRowTypes(context));
   CO_RETURN_IF_ERROR(co_await CheckStillStreamed(&unlogged, context));
-  CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context));
+  const bool keeps_tables =
+      statement->kind == ast::StatementKind::kTruncate || row.tag.ends_with("INDEX");
+  CO_RETURN_IF_ERROR(co_await MarkStreamedTables(context, /*may_add_tables=*/!keeps_tables));
   CO_RETURN_IF_ERROR(co_await LockChangedTables(context));
   co_return tag;
 }

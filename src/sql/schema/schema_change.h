@@ -49,7 +49,7 @@ struct SchemaChanges {
   // Labels that the transaction has added to enums, by their places: they cannot be used before the
   // commit.
   std::set<std::pair<DescriptorId, std::string>> new_labels;
-  // Tables that it has made unstreamed ones. They may have unlogged writes, so they stay so.
+  // Before cluster format 9: tables that may have unlogged writes, and so must get no mark.
   std::set<DescriptorId> unmarked;
 
   void AddIndex(TableKeyId table, uint32_t index);

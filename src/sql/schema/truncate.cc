@@ -6,7 +6,7 @@
 #include <set>
 
 #include "sql/catalog/dependencies.h"
-#include "sql/changes/catalog_commit.h"
+#include "sql/changes/upgrade/catalog_commit.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
 #include "sql/schema/table/partitions.h"

@@ -13,6 +13,7 @@
 #include "base/log.h"
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
+#include "kv/api/operation_log_keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/services/load_records.h"
 
@@ -92,11 +93,28 @@ Task<void> WaitForNextBackup(kv::Db* db, kv::Timestamp dropped) {
   }
 }
 
+// The operation logs of a dropped tablespace stay until their maintenance has deleted all entries,
+// which it does when the slots have read them.
+Task<bool> MayHaveLogEntries(kv::Db* db, kv::Span span) {
+  if (!kv::IsInOperationLog(span.start)) co_return false;
+  const std::unique_ptr<kv::Txn> txn = Begin(db, /*read_only=*/true);
+  for (;;) {
+    const auto page = co_await txn->Scan(span, {.max_rows = 1});
+    const bool may_have = !page.has_value() || !page->rows.rows.empty();
+    if (may_have || !page->resume.has_value()) {
+      co_await txn->Rollback();
+      co_return may_have;
+    }
+    span.start = *page->resume;
+  }
+}
+
 // Returns the starts of the spans that it has cleared. A span whose range is lost must not keep the
 // others from being cleared.
 Task<std::vector<kv::Key>> ClearSpans(kv::Db* db, std::vector<kv::Span> spans) {
   std::vector<kv::Key> starts;
   for (const kv::Span& span : spans) {
+    if (co_await MayHaveLogEntries(db, span)) continue;
     co_await WaitForBackup(db);
     const std::unique_ptr<kv::Txn> txn = Begin(db);
     const auto cleared = co_await txn->ClearSpan(span);

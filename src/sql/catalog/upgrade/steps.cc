@@ -16,8 +16,11 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
+#include "kv/api/tablespace_records.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/replication/publications.h"
+#include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/rows/index_build.h"
 #include "sql/catalog/upgrade/old_spellings.h"
 
@@ -74,6 +77,35 @@ Task<kv::KvResult<bool>> ScheduleGinBuilds(kv::Txn* txn, CatalogUpgrade) {
   co_return true;
 }
 
+// Until now, streams have inferred the changes of tables with regions from row versions. The log's
+// maintenance removes the marks that no slot needs.
+Task<kv::KvResult<bool>> LogTablesWithRegions(kv::Txn* txn, CatalogUpgrade) {
+  CO_ASSIGN_OR_RETURN(const kv::TablespaceRecords tablespaces,
+                      co_await kv::ReadTablespaceRecords(txn));
+  std::vector<TableDescriptor> tables;
+  std::function<void(kv::KeyView, std::string_view)> visit = [&](kv::KeyView,
+                                                                 std::string_view bytes) {
+    std::optional<Descriptor> descriptor = DecodeDescriptor(bytes);
+    auto* const table =
+        descriptor.has_value() ? std::get_if<TableDescriptor>(&*descriptor) : nullptr;
+    if (table == nullptr || table->tablespace == kv::kDefaultTablespace) return;
+    const auto own = tablespaces.find(table->tablespace);
+    if (own == tablespaces.end() || own->second.goal.regions.empty()) return;
+    if (IsPublishable(*table) && !table->is_partitioned()) tables.push_back(std::move(*table));
+  };
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, kv::keys::Descriptors(), std::move(visit)));
+  for (const TableDescriptor& before : tables) {
+    CO_ASSIGN_OR_RETURN(const kv::GetResult capture,
+                        co_await txn->Get(CaptureKey(before.database_id), {}));
+    if (!capture.value.has_value()) continue;
+    TableDescriptor table = before;
+    table.streamed = table.logs_in_tablespace = true;
+    ++table.version;
+    PutRelation(txn, RelationOf(before), *RelationOf(std::move(table)));
+  }
+  co_return true;
+}
+
 struct UpgradeStep {
   Task<kv::KvResult<bool>> (*run)(kv::Txn* txn, CatalogUpgrade upgrade);
   // Every catalog of this format has had the step.
@@ -90,6 +122,7 @@ constexpr UpgradeStep kUpgradeSteps[] = {
     {.run = AddMissingDependencies, .leads_to = ClusterFormat::kEighth},
     // Release 0.5 schedules them only minutes after it has restored an older backup.
     {.run = ScheduleGinBuilds, .leads_to = ClusterFormat::kNinth, .needs = ClusterFormat::kEighth},
+    {.run = LogTablesWithRegions, .leads_to = ClusterFormat::kNinth},
 };
 
 }  // namespace

@@ -1,8 +1,8 @@
 #include "sql/exec/write/operation_log.h"
 
+#include <algorithm>
 #include <utility>
 
-#include "base/encoding.h"
 #include "sql/changes/log_format.h"
 
 namespace steno::sql {
@@ -18,17 +18,17 @@ kv::Span SpanOfChunk(const kv::Key& key) {
 
 }  // namespace
 
-void OperationLog::Append(kv::Txn* txn, DescriptorId database, std::string_view entries) {
+void OperationLog::Append(kv::Txn* txn, OperationLogId log, std::string_view entries) {
   CHECK(at_.transaction == txn->id()) << "the log is not that of the transaction";
-  if (at_.prefix.empty()) {
-    at_.prefix = LogChunkPrefix(database, at_.began, at_.transaction);
-    at_.open_chunk = NextKey();
-  }
-  LogCatalog(txn);
+  LogCatalog(txn, log.database);
+  if (log.tablespace != kv::kDefaultTablespace) NoteOtherLog(txn, log);
   at_.appended_bytes += entries.size();
-  if (at_.open_chunk.empty() || at_.appended_bytes > kOpenLogChunkBytesMax) {
-    PutChunks(txn, entries);
+  if (at_.appended_bytes > kOpenLogChunkBytesMax) {
+    PutChunks(txn, log, entries);
     return;
+  }
+  if (at_.open_chunk.empty() || kv::keys::TablespaceOf(at_.open_chunk) != log.tablespace) {
+    at_.open_chunk = NextKey(log);
   }
   std::string chunk;
   for (kv::Write& earlier : txn->BufferedWritesIn(SpanOfChunk(at_.open_chunk))) {
@@ -38,7 +38,26 @@ void OperationLog::Append(kv::Txn* txn, DescriptorId database, std::string_view 
   txn->Put(at_.open_chunk, std::move(chunk));
 }
 
-void OperationLog::LogCatalog(kv::Txn* txn) {
+bool OperationLog::HasEntries(const kv::Txn& txn, DescriptorId database) const {
+  const auto has_chunks = [&](kv::TablespaceId tablespace) {
+    return txn.HasBufferedWriteIn(LogChunks({database, tablespace}));
+  };
+  return has_chunks(kv::kDefaultTablespace) ||
+         std::ranges::any_of(at_.other_logs,
+                             [&](const auto& log) { return has_chunks(log.first); });
+}
+
+void OperationLog::NoteOtherLog(kv::Txn* txn, OperationLogId log) {
+  kv::Key& reference = at_.other_logs[log.tablespace];
+  // Without DDL, streams know the log from the committed catalog, and the commit stays local.
+  if (at_.catalog_chunk.empty()) return;
+  if (!reference.empty() && txn->HasBufferedWriteIn(SpanOfChunk(reference))) return;
+  reference = LogReferenceKey(NextKey({log.database}), log.tablespace);
+  txn->Put(reference, "");
+  at_.open_chunk.clear();
+}
+
+void OperationLog::LogCatalog(kv::Txn* txn, DescriptorId database) {
   if (!at_.catalog_chunk.empty() && !txn->HasBufferedWriteIn(SpanOfChunk(at_.catalog_chunk))) {
     at_.catalog_chunk.clear();
     at_.logged_catalog.clear();
@@ -55,20 +74,18 @@ void OperationLog::LogCatalog(kv::Txn* txn) {
     logged->second = entry.value;
     AppendLogEntry(entry, &entries);
   }
-  if (!entries.empty()) at_.catalog_chunk = PutChunks(txn, entries);
+  if (!entries.empty()) at_.catalog_chunk = PutChunks(txn, {database}, entries);
 }
 
-kv::Key OperationLog::NextKey() {
-  kv::Key key = at_.prefix;
-  EncodeUint64(chunks_++, &key);
-  return key;
+kv::Key OperationLog::NextKey(OperationLogId log) {
+  return LogChunkKey(log, at_.began, at_.transaction, chunks_++);
 }
 
-kv::Key OperationLog::PutChunks(kv::Txn* txn, std::string_view entries) {
+kv::Key OperationLog::PutChunks(kv::Txn* txn, OperationLogId log, std::string_view entries) {
   at_.open_chunk.clear();
   kv::Key key;
   for (size_t begin = 0; begin < entries.size(); begin += kLogChunkBytesMax) {
-    key = NextKey();
+    key = NextKey(log);
     txn->Put(key, std::string(entries.substr(begin, kLogChunkBytesMax)));
   }
   return key;

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "kv/api/txn.h"
-#include "sql/catalog/descriptor.h"
+#include "sql/catalog/replication/streamed_tables.h"
 
 namespace steno::sql {
 
@@ -21,7 +21,9 @@ class OperationLog {
   // timestamp can be above the commit's.
   void Begin(const kv::Txn& txn) { at_ = {txn.id(), txn.read_timestamp()}; }
   // `entries` are whole.
-  void Append(kv::Txn* txn, DescriptorId database, std::string_view entries);
+  void Append(kv::Txn* txn, OperationLogId log, std::string_view entries);
+  // Whether the transaction has entries in any of the database's logs.
+  bool HasEntries(const kv::Txn& txn, DescriptorId database) const;
   // The transaction may have written to the catalog.
   void NoteSchemaChange() { schema_changed_ = true; }
   // For a subscription's session.
@@ -34,18 +36,20 @@ class OperationLog {
   struct Position {
     kv::TxnId transaction = {};
     kv::Timestamp began = {};
-    kv::Key prefix = {};  // empty until the first entry
-    // Appends extend the first chunk while it is small, so that most transactions write one key.
+    // The logs outside pg_default that it has used, each with the key of its reference, if any.
+    std::map<kv::TablespaceId, kv::Key> other_logs = {};
+    // Appends extend the last chunk while they are few, so that most transactions write one key.
     kv::Key open_chunk = {};
     size_t appended_bytes = 0;
     std::map<kv::Key, std::string> logged_catalog = {};
     kv::Key catalog_chunk = {};  // has the latest of logged_catalog
   };
 
-  void LogCatalog(kv::Txn* txn);
-  kv::Key NextKey();
+  void LogCatalog(kv::Txn* txn, DescriptorId database);
+  void NoteOtherLog(kv::Txn* txn, OperationLogId log);
+  kv::Key NextKey(OperationLogId log);
   // Returns the key of the last chunk.
-  kv::Key PutChunks(kv::Txn* txn, std::string_view entries);
+  kv::Key PutChunks(kv::Txn* txn, OperationLogId log, std::string_view entries);
 
   Position at_;
   bool is_replicated_ = false;

@@ -28,14 +28,15 @@ void RowLog::Add(const TableDescriptor& table, const Row* old_row, const Row* ne
     entry.old_value = PrimaryValueOf(table, *old_row);
     if (entry.old_key == entry.key) entry.old_key.clear();
   }
-  database_ = table.database_id;
+  if (log_ != OperationLogOf(table)) Flush();
+  log_ = OperationLogOf(table);
   AppendLogEntry(entry, &entries_);
   if (entries_.size() >= kCollectedBytesMax) Flush();
 }
 
 void RowLog::Flush() {
   if (entries_.empty()) return;
-  context_.writers->log().Append(context_.txn, database_, std::exchange(entries_, {}));
+  context_.writers->log().Append(context_.txn, log_, std::exchange(entries_, {}));
 }
 
 void RowWriter::LogInserts(std::span<const Row> rows) {

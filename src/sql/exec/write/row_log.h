@@ -22,7 +22,7 @@ class RowLog {
 
  private:
   ExecContext& context_;
-  DescriptorId database_ = 0;
+  OperationLogId log_;  // of entries_
   std::string entries_;
 };
 

@@ -1,8 +1,6 @@
 // What DDL owes to the operation log (catalog/streamed_tables.h).
 #pragma once
 
-#include <memory>
-#include <set>
 #include <vector>
 
 #include "sql/catalog/replication/capture.h"
@@ -13,30 +11,21 @@ namespace steno::sql {
 
 // Called after a statement has written descriptors, and before it writes rows: marks the tables
 // among them that a slot can stream now. replication/log_maintenance.h removes needless marks.
-Task<SqlStatus> MarkStreamedTables(SchemaContext* context);
+// If `may_add_tables`, the commit fails if the database gets or loses a kind of slot meanwhile.
+Task<SqlStatus> MarkStreamedTables(SchemaContext* context, bool may_add_tables = true);
 // The same for the tables that a statement has added to the publications, which were `before`.
 Task<SqlStatus> MarkPublishedTables(const Publications* before, SchemaContext* context);
 
-// IsKeptOutOfLog, as the transaction sees the tablespaces.
-Task<SqlResult<bool>> ReadIsKeptOutOfLog(const TableDescriptor* table, kv::Txn* txn);
+// Whether a slot with `capture` can stream the table under these publications.
+Task<SqlResult<bool>> ReadIsCaptured(DescriptorId id, Capture capture,
+                                     const Publications* publications, kv::Txn* txn);
+// Marks *table for the log that its rows may enter. Before cluster format 9, a table with regions
+// has none, and is left without a mark. The caller writes *table.
+Task<SqlStatus> SetStreamedMark(TableDescriptor* table, kv::Txn* txn);
 // For a table that has moved. The caller writes *table.
-Task<SqlStatus> UnmarkIfKeptOutOfLog(TableDescriptor* table, SchemaContext* context);
+Task<SqlStatus> RemarkMovedTable(TableDescriptor* table, SchemaContext* context);
 // For the tables of all databases, in the transaction that has changed a tablespace's regions.
-Task<SqlStatus> UnmarkAllKeptOutOfLog(SchemaContext* context);
-
-// A transaction's changes to tables that are kept out of the log. Streams find them by the catalogs
-// before and after the commit, so later DDL of the transaction can hide them.
-struct UnloggedChanges {
-  std::set<DescriptorId> tables;                   // empty if the database has no slot
-  std::shared_ptr<const CatalogSnapshot> catalog;  // before the statement
-  Capture capture = Capture::kNone;
-  bool has_earlier_ddl = false;  // the transaction has already changed the catalog
-};
-// Called before a statement that may drop, unpublish or rewrite tables.
-Task<SqlResult<UnloggedChanges>> FindUnloggedChanges(SchemaContext* context);
-// Called after it, and before MarkStreamedTables. Fails with 0A000 if a stream could now miss some
-// of the changes, or send unpublished ones.
-Task<SqlStatus> CheckStillStreamed(const UnloggedChanges* changes, SchemaContext* context);
+Task<SqlStatus> RemarkConfinedTables(SchemaContext* context);
 
 void LogTruncate(const ast::TruncateStatement& statement,
                  const std::vector<TableDescriptor>& tables, SchemaContext* context);

@@ -85,7 +85,7 @@ Task<SqlStatus> SetTablespaceOfTable(std::string name, TableDescriptor* table,
     CO_RETURN_IF_ERROR(co_await RewriteTable(&before, table, std::move(same), context));
   }
   CO_RETURN_IF_ERROR(co_await MoveStatistics(&before, table, context));
-  CO_RETURN_IF_ERROR(co_await UnmarkIfKeptOutOfLog(table, context));
+  CO_RETURN_IF_ERROR(co_await RemarkMovedTable(table, context));
   // Last, because nextval() waits from here on.
   co_return co_await MoveOwnedSequences(table, context);
 }

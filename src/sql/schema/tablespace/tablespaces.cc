@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "kv/api/operation_log_keys.h"
 #include "sql/catalog/objects/tablespace_options.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
@@ -180,7 +181,7 @@ class TablespaceChange {
     if (places_) CO_RETURN_IF_ERROR(co_await (is_default ? CheckAllGoals() : CheckOwnGoal()));
     PutTablespace(context_.txn, stored_);
     if (is_default || stored_.goal.regions == before.goal.regions) co_return SqlStatus();
-    co_return co_await UnmarkAllKeptOutOfLog(&context_);
+    co_return co_await RemarkConfinedTables(&context_);
   }
 
   Task<SqlStatus> CheckOwnGoal() {
@@ -277,6 +278,10 @@ Task<SqlStatus> DropTablespace(const ObjectCommand* /*drop*/, CatalogObjects obj
         .WithDetail("These databases use it: " + absl::StrJoin(users, ", ") + ".");
   }
   DeleteTablespace(context->txn, tablespace);
+  // Its operation logs hold rows. Their span must stay in the regions until it is cleared.
+  if (context->format >= ClusterFormat::kNinth && !tablespace.goal.regions.empty()) {
+    context->changes->dropped.push_back(kv::OperationLogsIn(id));
+  }
   co_return SqlStatus();
 }
 

@@ -1,4 +1,4 @@
-#include "sql/changes/catalog_commit.h"
+#include "sql/changes/upgrade/catalog_commit.h"
 
 #include <algorithm>
 #include <map>

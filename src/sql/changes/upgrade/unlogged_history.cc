@@ -1,4 +1,4 @@
-#include "sql/changes/unlogged_history.h"
+#include "sql/changes/upgrade/unlogged_history.h"
 
 #include <algorithm>
 #include <map>

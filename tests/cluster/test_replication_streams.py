@@ -527,6 +527,23 @@ class StreamTest(unittest.TestCase):
         self.assertEqual(["t: INSERT: id:1", "t: DELETE: id:1"],
                          [line for line in self.consume() if not line.startswith("churn")])
 
+    def test_exported_snapshot_lasts_until_the_next_command(self) -> None:
+        self.sql("CREATE TABLE t AS SELECT generate_series(1, 20000) AS id, 0 AS v")
+        other = psycopg2.connect(self.url, connection_factory=psycopg2.extras.LogicalReplicationConnection)
+        self.addCleanup(other.close)
+        exporter = other.cursor()
+        exporter.execute(f"CREATE_REPLICATION_SLOT {self.slot} TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT")
+        snapshot = exporter.fetchone()[2]
+        self.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
+        self.addCleanup(self.sql, "ALTER SYSTEM RESET steno.gc_ttl")
+        for _ in range(3):
+            self.sql("UPDATE t SET v = v + 1")
+        time.sleep(15)  # the snapshot holds back the collection, so there is no event to wait for
+        self.assertEqual([(0,)], self.sql("BEGIN ISOLATION LEVEL REPEATABLE READ;"
+                                          f"SET TRANSACTION SNAPSHOT '{snapshot}'; SELECT sum(v) FROM t"))
+        exporter.execute("SELECT 1")
+        self.wait_for_collection()
+
     def test_new_slot_needs_no_rows_from_before_its_marks(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY)")
         self.sql(f"SELECT pg_create_logical_replication_slot('{self.slot}_older', 'pgoutput')")

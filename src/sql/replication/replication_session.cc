@@ -179,7 +179,12 @@ SqlStatus ReplicationSession::CheckReadable(const SlotUse& slot) const {
       fmt::format("replication slot \"{}\" was not created in this database", slot.slot().name));
 }
 
+Task<void> ReplicationSession::EndExportedSnapshot() {
+  if (const std::unique_ptr<kv::Txn> txn = std::move(exported_)) co_await txn->Rollback();
+}
+
 Task<void> ReplicationSession::Close() {
+  co_await EndExportedSnapshot();
   for (const auto& [name, slot] : temporary_slots_) {
     // Otherwise it goes when its lease has expired.
     const SqlStatus dropped = co_await slot->Drop();
@@ -254,7 +259,11 @@ Task<SqlStatus> ReplicationSession::RunCreate(ReplicationCommand command,
                                     "output_plugin"};
   std::vector<std::optional<std::string>> values = {command.slot, LsnToText(start), std::nullopt,
                                                     command.plugin};
-  if (command.snapshot == Snapshot::kExport) values[2] = snapshot;
+  if (command.snapshot == Snapshot::kExport) {
+    values[2] = snapshot;
+    exported_ = env_.db->Begin(
+        {.label = "exported snapshot", .read_only = true, .as_of = kv::Timestamp(start).Prev()});
+  }
   co_return co_await client->SendRow(std::move(names), std::move(values));
 }
 

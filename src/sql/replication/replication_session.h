@@ -34,6 +34,8 @@ class ReplicationSession {
   // REQUIRES: IsReplicationCommand(text).
   Task<SqlStatus> RunCommand(std::string text, ReplicationClient* client);
   Task<SqlResult<std::vector<Row>>> RunFunction(ReplicationCall call);
+  // REQUIRED before each command or statement of a replication connection.
+  Task<void> EndExportedSnapshot();
   // Drops the temporary slots.
   Task<void> Close();
 
@@ -67,6 +69,7 @@ class ReplicationSession {
   const ReplicationEnv env_;
   const Host host_;
   std::map<std::string, SlotPtr> temporary_slots_;
+  std::unique_ptr<kv::Txn> exported_;  // keeps the versions of a new slot's snapshot
 };
 
 }  // namespace steno::sql

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/changes/replication_protocol.h"
+#include "sql/replication/replication_session.h"
 #include "sql/session/bind_parameters.h"
 #include "sql/session/plans/owner_scope.h"
 #include "sql/session/replication_commands.h"
@@ -110,6 +111,7 @@ Task<SqlStatus> SessionImpl::Query(std::string sql, ResultSink* sink) {
   const int64_t began = state_.Now();
   state_.activity().Begin(text, began);
   const ActiveStatement active(&state_.interrupt(), state_.services().memory, text);
+  if (state_.options().replication) co_await state_.calls().replication().EndExportedSnapshot();
   Task<SqlStatus> run = state_.options().replication && IsReplicationCommand(*text)
                             ? RunReplicationCommand(*text, sink, &state_)
                             : RunQuery(text, sink);

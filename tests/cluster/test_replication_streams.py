@@ -234,6 +234,23 @@ class StreamTest(unittest.TestCase):
         self.sql("UPDATE t SET u = 5 - u")
         self.assertEqual(["t: DELETE: id:1", "t: UPDATE: id:2 u:2", "t: INSERT: id:1 u:3"], self.consume())
 
+    def test_one_statement_moves_ranges(self) -> None:
+        self.sql("""CREATE TABLE t (id int PRIMARY KEY, r int4range, pad text, EXCLUDE USING gist (r WITH &&));
+                    INSERT INTO t VALUES (1, '[0,10)'), (2, '[10,20)')""")
+        self.create_slot()
+
+        def sent(change: str) -> list[str]:
+            self.sql(change)
+            return [line.partition(" r[")[0].removeprefix("t: ") for line in self.consume()]
+
+        later = "UPDATE t SET r = int4range(lower(r) + 5, upper(r) + 5)"
+        self.assertEqual(["UPDATE: id:2", "UPDATE: id:1"], sent(later))
+        self.assertEqual(["DELETE: id:1", "UPDATE: id:2", "INSERT: id:1"],
+                         sent("UPDATE t SET r = int4range(30 - upper(r), 30 - lower(r))"))
+        sent("""TRUNCATE t; INSERT INTO t SELECT g, int4range(g * 10, g * 10 + 10), repeat('x', 20000)
+                FROM generate_series(1, 500) g""")
+        self.assertEqual([f"UPDATE: id:{i}" for i in range(500, 0, -1)], sent(later))
+
     def test_a_statement_that_spills_moves_unique_keys(self) -> None:
         self.sql("CREATE TABLE t (id int PRIMARY KEY, pad text);"
                  "INSERT INTO t SELECT g, repeat('x', 20000) FROM generate_series(1, 500) g")

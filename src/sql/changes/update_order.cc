@@ -13,6 +13,12 @@ std::vector<UpdateStep> OrderUpdates(std::vector<MovedKeys> updates) {
   for (size_t i = 0; i < updates.size(); ++i) {
     for (kv::Key& key : updates[i].freed) freed_by[std::move(key)] = i;
   }
+  for (MovedKeys& update : updates) {
+    for (const kv::Key& key : update.taken) {
+      const auto holder = freed_by.find(key);
+      if (holder != freed_by.end()) update.follows.push_back(holder->second);
+    }
+  }
   std::vector<State> states(updates.size(), State::kWaiting);
   std::vector<UpdateStep> steps;
   std::vector<size_t> path;
@@ -20,7 +26,7 @@ std::vector<UpdateStep> OrderUpdates(std::vector<MovedKeys> updates) {
     if (states[root] == State::kWaiting) path.push_back(root);
     while (!path.empty()) {
       const size_t at = path.back();
-      std::vector<kv::Key>& needs = updates[at].taken;
+      std::vector<size_t>& needs = updates[at].follows;
       if (states[at] == State::kWaiting) states[at] = State::kOnPath;
       if (needs.empty()) {
         steps.push_back({at, states[at] == State::kCut ? UpdatePart::kNewRow : UpdatePart::kWhole});
@@ -28,13 +34,13 @@ std::vector<UpdateStep> OrderUpdates(std::vector<MovedKeys> updates) {
         path.pop_back();
         continue;
       }
-      const auto holder = freed_by.find(needs.back());
+      const size_t holder = needs.back();
       needs.pop_back();
-      if (holder == freed_by.end() || holder->second == at) continue;
-      State& other = states[holder->second];
-      if (other == State::kWaiting) path.push_back(holder->second);
+      if (holder == at) continue;
+      State& other = states[holder];
+      if (other == State::kWaiting) path.push_back(holder);
       if (other != State::kOnPath) continue;
-      steps.push_back({holder->second, UpdatePart::kOldRow});
+      steps.push_back({holder, UpdatePart::kOldRow});
       other = State::kCut;
     }
   }

@@ -14,6 +14,8 @@ namespace steno::sql {
 struct MovedKeys {
   std::vector<kv::Key> freed;
   std::vector<kv::Key> taken;
+  // The updates whose old rows conflict with this one's new row under an exclusion constraint.
+  std::vector<size_t> follows;
 };
 
 enum class UpdatePart : uint8_t { kWhole, kOldRow, kNewRow };

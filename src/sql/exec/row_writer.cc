@@ -460,10 +460,7 @@ Task<SqlStatus> RowWriter::UpdateTogether(std::span<const Row> old_rows,
   if (!changes.open.empty()) {
     CO_RETURN_IF_ERROR(co_await RemoveOpen(std::move(changes.open), new_rows));
   }
-  // A change stream must not show a row taking a key before the update that frees it.
-  if (in_chunks() && !postponed_->empty() && table_->streamed) {
-    co_return co_await Postpone(old_rows, std::move(new_rows));
-  }
+  if (MustLogAtEnd(old_rows, new_rows)) co_return co_await Postpone(old_rows, std::move(new_rows));
   if (changes.moves_unique_keys) {
     SqlStatus unique = co_await CheckMoved(old_rows, new_rows);
     const bool is_taken =
@@ -476,7 +473,7 @@ Task<SqlStatus> RowWriter::UpdateTogether(std::span<const Row> old_rows,
   if (HasVectorIndex(*table_)) {
     CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), old_rows, new_rows, context_));
   }
-  LogUpdates(old_rows, new_rows, changes.moves_unique_keys);
+  CO_RETURN_IF_ERROR(LogUpdates(old_rows, new_rows, changes.moves_unique_keys));
   if (exclusions_.idle() && references_.idle()) co_return SqlStatus();
   co_return co_await CheckUpdated(old_rows, new_rows);
 }

@@ -150,7 +150,9 @@ class RowWriter {
   bool WritesInBulk() const;
   void PutRow(const Row& row);
   void LogInserts(std::span<const Row> rows);
-  void LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows, bool keys_move);
+  bool MustLogAtEnd(std::span<const Row> old_rows, std::span<const Row> new_rows) const;
+  SqlStatus LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,
+                       bool keys_move);
   SqlStatus LogUpdates(const RowPairs& rows);
   std::vector<MovedKeys> MovedKeysOf(std::span<const Row> old_rows,
                                      std::span<const Row> new_rows) const;

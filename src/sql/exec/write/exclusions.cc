@@ -1,6 +1,7 @@
 #include "sql/exec/write/exclusions.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "kv/api/keys.h"
@@ -214,6 +215,54 @@ Task<SqlStatus> Exclusions::Check(std::span<const Row> rows, std::span<const Row
     }
   }
   co_return SqlStatus();
+}
+
+void Exclusions::AddVacated(std::span<const Row> old_rows, std::span<const Row> new_rows,
+                            size_t first, Vacated* vacated) const {
+  for (const Exclusion& exclusion : constraints_) {
+    if (exclusion.constraint->deferrable) continue;
+    const IndexDescriptor& index = *exclusion.index;
+    for (size_t i = 0; i < old_rows.size(); ++i) {
+      if (IsFree(exclusion, old_rows[i])) continue;
+      kv::Key key = IndexEntryOf(*table_, index, old_rows[i]).key;
+      if (HasEntry(*table_, index, new_rows[i]) &&
+          IndexEntryOf(*table_, index, new_rows[i]).key == key) {
+        continue;
+      }
+      Row columns(old_rows[i].size());
+      for (const int ordinal : exclusion.ordinals) {
+        columns[static_cast<size_t>(ordinal)] = old_rows[i][static_cast<size_t>(ordinal)];
+      }
+      vacated->emplace(std::move(key), VacatedEntry{first + i, std::move(columns)});
+    }
+  }
+}
+
+bool Exclusions::Vacates(std::span<const Row> old_rows, std::span<const Row> new_rows) const {
+  Vacated vacated;
+  AddVacated(old_rows, new_rows, 0, &vacated);
+  return !vacated.empty();
+}
+
+// It searches as Find does.
+SqlResult<std::vector<size_t>> Exclusions::UpdatesBefore(const Row& new_row,
+                                                         const Vacated& vacated) const {
+  std::vector<size_t> updates;
+  if (vacated.empty()) return updates;
+  RETURN_IF_ERROR(CheckCancel(*context_));
+  for (const Exclusion& exclusion : constraints_) {
+    if (exclusion.constraint->deferrable || IsFree(exclusion, new_row)) continue;
+    ASSIGN_OR_RETURN(const kv::Span span, SpanFor(exclusion, new_row));
+    for (auto entry = std::make_reverse_iterator(vacated.lower_bound(span.end));
+         entry != vacated.rend() && entry->first >= span.start; ++entry) {
+      if (Conflict(exclusion, new_row, entry->second.row)) {
+        updates.push_back(entry->second.update);
+      } else if (exclusion.in_line) {
+        break;
+      }
+    }
+  }
+  return updates;
 }
 
 SqlStatus Exclusions::AddPending(const Exclusion& exclusion, const Row& row) {

@@ -16,6 +16,7 @@
 // Thread-compatible.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -54,6 +55,20 @@ class Exclusions {
   // 23505 or 23P01 if one of the rows is still there, and conflicts. REQUIRES: all are of its
   // table.
   Task<SqlStatus> Recheck(std::span<const ReferenceCheck> checks);
+
+  // A subscriber checks each row as it arrives, so a change stream must send an update after those
+  // that make room for it. These are the index entries that a statement's updates give up.
+  struct VacatedEntry {
+    size_t update = 0;
+    Row row;  // has only the index's columns
+  };
+  using Vacated = std::multimap<kv::Key, VacatedEntry>;
+  // Adds the entries of the updates with the numbers from `first` on.
+  void AddVacated(std::span<const Row> old_rows, std::span<const Row> new_rows, size_t first,
+                  Vacated* vacated) const;
+  bool Vacates(std::span<const Row> old_rows, std::span<const Row> new_rows) const;
+  // Returns the updates whose old rows conflict with `new_row`.
+  SqlResult<std::vector<size_t>> UpdatesBefore(const Row& new_row, const Vacated& vacated) const;
 
  private:
   struct Exclusion {

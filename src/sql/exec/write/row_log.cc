@@ -58,32 +58,55 @@ std::vector<MovedKeys> RowWriter::MovedKeysOf(std::span<const Row> old_rows,
   return keys;
 }
 
-void RowWriter::LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,
-                           bool keys_move) {
-  if (!table_->streamed) return;
+SqlStatus RowWriter::LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,
+                                bool keys_move) {
+  if (!table_->streamed) return {};
   std::vector<MovedKeys> keys =
       keys_move ? MovedKeysOf(old_rows, new_rows) : std::vector<MovedKeys>(new_rows.size());
+  Exclusions::Vacated vacated;
+  exclusions_.AddVacated(old_rows, new_rows, 0, &vacated);
+  for (size_t i = 0; i < new_rows.size() && !vacated.empty(); ++i) {
+    ASSIGN_OR_RETURN(keys[i].follows, exclusions_.UpdatesBefore(new_rows[i], vacated));
+  }
   RowLog log(context_);
   for (const auto& [row, part] : OrderUpdates(std::move(keys))) {
     log.Add(*table_, &old_rows[row], &new_rows[row], part);
   }
   log.Flush();
+  return {};
 }
 
-// Ordering them takes the unique keys of all rows in memory.
+// A change stream must not show a row taking a key or a range before the update that frees it.
+bool RowWriter::MustLogAtEnd(std::span<const Row> old_rows, std::span<const Row> new_rows) const {
+  return in_chunks() && table_->streamed &&
+         (!postponed_->empty() || exclusions_.Vacates(old_rows, new_rows));
+}
+
+// Ordering them takes the unique keys and exclusion entries of all rows in memory.
 SqlStatus RowWriter::LogUpdates(const RowPairs& rows) {
   constexpr int64_t kOrderedKeyBytes = 128;
   if (!table_->streamed) return {};
   Charges charges(context_);
   std::vector<MovedKeys> keys;
+  Exclusions::Vacated vacated;
   for (size_t next = 0; next < rows.size();) {
     ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, rows.Get(&next));
+    Exclusions::Vacated more;
+    exclusions_.AddVacated(chunk.old_rows, chunk.new_rows, keys.size(), &more);
+    for (const auto& [key, entry] : more) {
+      RETURN_IF_ERROR(charges.Add(kOrderedKeyBytes + std::ssize(key) + BytesOf(entry.row)));
+    }
+    vacated.merge(more);
     for (MovedKeys& moved : MovedKeysOf(chunk.old_rows, chunk.new_rows)) {
       for (const kv::Key& key : moved.taken) {
         RETURN_IF_ERROR(charges.Add(kOrderedKeyBytes + (2 * std::ssize(key))));
       }
       keys.push_back(std::move(moved));
     }
+  }
+  for (size_t i = 0; i < keys.size() && !vacated.empty(); ++i) {
+    ASSIGN_OR_RETURN(const Row* const new_row, rows.new_rows().Peek(i));
+    ASSIGN_OR_RETURN(keys[i].follows, exclusions_.UpdatesBefore(*new_row, vacated));
   }
   RowLog log(context_);
   for (const auto& [row, part] : OrderUpdates(std::move(keys))) {

@@ -146,6 +146,23 @@ class FallBackTest(MigrationTest):
             self.assertRegex(self.migrate(1), f"(?s){text}.*--ignore-locale")
             self.migrate(0, "--check", "--ignore-locale")
 
+    def test_valid_changes_keep_the_way_back(self) -> None:
+        r.rows(self.pg, """CREATE TABLE booking (id int PRIMARY KEY, r int4range, note text UNIQUE,
+                                                 tags text[], day text, EXCLUDE USING gist (r WITH &&));
+                           CREATE INDEX ON booking USING gin (tags); CREATE INDEX ON booking USING brin (day);
+                           INSERT INTO booking VALUES (2, '[10,20)'), (1, '[0,10)')""")
+        self.migrate(0)
+        self.migrate(0, "--cutover", "--fall-back")
+        insert = "INSERT INTO booking (id, {}) SELECT 3, {} FROM generate_series(1, 200) g"
+        long = "string_agg(md5(g::text), '')"
+        for column, value in (("note", long), ("tags", f"ARRAY[{long}]"), ("day", long)):
+            with self.assertRaisesRegex(psycopg2.Error, "exceeds PostgreSQL's maximum"):
+                r.rows(self.steno, insert.format(column, value))
+        r.rows(self.steno, insert.format("tags", "array_agg(md5(g::text))"))
+        r.rows(self.steno, "UPDATE booking SET r = int4range(lower(r) + 5, upper(r) + 5) WHERE id < 3")
+        r.wait_until_equal(self.steno, self.pg, "booking")
+        self.migrate(0, "--switch-back")
+
     def test_event_trigger_that_cannot_be_turned_off(self) -> None:
         r.rows(self.pg, DDL_LOG + "; ALTER EVENT TRIGGER log_ddl ENABLE ALWAYS")
         self.migrate(0)

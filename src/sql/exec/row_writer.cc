@@ -210,9 +210,9 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
   CO_RETURN_IF_ERROR(checked);
   written_.inserted += static_cast<int64_t>(rows.size());
   if (partitions_ != nullptr) co_return co_await partitions_->Insert(rows, assumes_unique_);
+  if (table_->streamed) CO_RETURN_IF_ERROR(co_await CheckFitsSubscriber(rows, {}));
   if (WritesInBulk()) {
-    SqlStatus added = co_await AddBulk(rows);
-    CO_RETURN_IF_ERROR(added);
+    CO_RETURN_IF_ERROR(co_await AddBulk(rows));
     LogInserts(rows);
   } else {
     for (const Row& row : rows) CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, row));
@@ -285,6 +285,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     co_return taken;
   }
   for (const Row& row : rows) CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, row));
+  if (table_->streamed) CO_RETURN_IF_ERROR(co_await CheckFitsSubscriber(rows, {}));
   const std::vector<UniqueEntry> entries = UniqueEntriesOf(rows);
   SqlResult<std::vector<bool>> exist = co_await Exist(entries, /*newest=*/false);
   CO_RETURN_IF_ERROR(exist);
@@ -454,6 +455,7 @@ Task<SqlStatus> RowWriter::UpdateTogether(std::span<const Row> old_rows,
   for (size_t i = 0; i < new_rows.size(); ++i) {
     CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, new_rows[i], old_rows[i]));
   }
+  if (table_->streamed) CO_RETURN_IF_ERROR(co_await CheckFitsSubscriber(new_rows, old_rows));
   // All old keys go first: a statement may exchange the keys of two rows.
   EntryChanges changes = EntryChangesOf(*table_, old_rows, new_rows);
   for (kv::Key& key : changes.removed) context_->txn->Delete(std::move(key));

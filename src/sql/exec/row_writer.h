@@ -149,6 +149,8 @@ class RowWriter {
                                      bool writes, std::vector<bool>* free);
   bool WritesInBulk() const;
   void PutRow(const Row& row);
+  Task<SqlStatus> CheckFitsSubscriber(std::span<const Row> rows,
+                                      std::span<const Row> old_rows) const;
   void LogInserts(std::span<const Row> rows);
   bool MustLogAtEnd(std::span<const Row> old_rows, std::span<const Row> new_rows) const;
   SqlStatus LogUpdates(std::span<const Row> old_rows, std::span<const Row> new_rows,

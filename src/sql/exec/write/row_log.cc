@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "sql/catalog/replication/fall_back.h"
 #include "sql/exec/charges.h"
 #include "sql/exec/row_writer.h"
 
@@ -37,6 +38,11 @@ void RowLog::Add(const TableDescriptor& table, const Row* old_row, const Row* ne
 void RowLog::Flush() {
   if (entries_.empty()) return;
   context_.writers->log().Append(context_.txn, log_, std::exchange(entries_, {}));
+}
+
+Task<SqlStatus> RowWriter::CheckFitsSubscriber(std::span<const Row> rows,
+                                               std::span<const Row> old_rows) const {
+  return CheckFitsFallBack(table_.get(), rows, old_rows, context_->txn);
 }
 
 void RowWriter::LogInserts(std::span<const Row> rows) {

@@ -286,6 +286,17 @@ class ReplicationTest(unittest.TestCase):
             return found if text in (found or "") else ""
         return c.wait_until(error, r.WAIT_S, f"the error {text}")
 
+    def test_defaults_use_the_time_zone_of_the_database_in(self) -> None:
+        r.rows(self.steno, f"ALTER DATABASE {self.name} SET TimeZone = 'Asia/Tokyo'")
+        self.both("CREATE TABLE t (at timestamptz PRIMARY KEY)")
+        r.rows(self.steno, "ALTER TABLE t ADD zone text DEFAULT current_setting('TimeZone')")
+        r.rows(self.pg, "INSERT INTO t VALUES ('2020-01-01 00:00Z')")
+        self.subscribe(self.pg, self.steno)
+        r.wait_until_copied(self.steno)
+        r.rows(self.pg, "INSERT INTO t VALUES (now()); UPDATE t SET at = at + '1 h'")
+        r.wait_until_equal(self.pg, self.steno, "(SELECT at FROM t)")
+        self.assertEqual([("Asia/Tokyo",)] * 2, r.rows(self.steno, "SELECT zone FROM t"))
+
     def test_errors_in(self) -> None:
         r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY, v int); CREATE PUBLICATION early FOR TABLE t")
         for source, publication, error in [

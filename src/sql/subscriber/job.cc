@@ -90,7 +90,7 @@ Task<SqlResult<std::shared_ptr<LocalSession>>> SubscriptionJob::OpenSession(
   }
   // Whatever the role and the database have set for their clients.
   std::string setup =
-      "SET session_replication_role = replica; SET TimeZone = 'UTC'; "
+      "SET session_replication_role = replica; "
       "SET default_transaction_isolation = serializable; "
       "SET extra_float_digits = 3; SET steno.reservation_timeout = 0";
   const auto set = co_await local->Run(std::move(setup));

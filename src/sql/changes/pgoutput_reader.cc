@@ -60,6 +60,7 @@ SqlResult<PgoutputMessage> ReadPgoutput(std::string_view bytes) {
     in.Int8();
     in.Int64();
     message.lsn = in.Int64();
+    message.commit_time = in.Int64();
   } else if (message.type == 'R') {
     message.relations.push_back(in.Int32());
     ReadRemoteRelation(in, &message.relation);

@@ -33,7 +33,8 @@ struct PgoutputMessage {
   // 'B'egin, 'C'ommit, 'R'elation, 'I'nsert, 'U'pdate, 'D'elete, 'T'runcate; or 'O'rigin and 'Y'
   // for a type, whose contents are not read.
   char type = 0;
-  uint64_t lsn = 0;  // B: of the commit; C: of its end
+  uint64_t lsn = 0;         // B: of the commit; C: of its end
+  int64_t commit_time = 0;  // C
   std::vector<uint32_t> relations;
   RemoteRelation relation;
   std::optional<RemoteRow> old_row;

@@ -64,6 +64,7 @@ struct ReplicationCall {
   uint64_t generation = 0;
   uint32_t table = 0;  // whose initial copy is complete; 0: the stream has advanced
   uint64_t previous_lsn = 0;
+  int64_t commit_time = 0;         // see Origin::last_commit_time
   std::string source = {};         // the slot to copy
   bool keeps_persistence = false;  // the copy is temporary if the source is
   friend bool operator==(const ReplicationCall&, const ReplicationCall&) = default;

@@ -379,7 +379,8 @@ Task<SqlStatus> AdvanceSubscription(kv::Txn* txn, ReplicationCall call) {
     co_return SubscriptionChanged();
   }
   if (!subscription.has_value()) {
-    PutOrigin(txn, call.subscription, {origin->generation, call.lsn, origin->log});
+    PutOrigin(txn, call.subscription,
+              {origin->generation, call.lsn, origin->log, call.commit_time});
     co_return SqlStatus();
   }
   const auto table = std::ranges::find(subscription->tables, call.table, &Subscription::Table::id);

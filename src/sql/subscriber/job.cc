@@ -1,5 +1,6 @@
 #include "sql/subscriber/job.h"
 
+#include "kv/api/cluster_formats.h"
 #include "kv/api/history_epoch.h"
 #include "sql/changes/output_plugin.h"
 #include "sql/settings/tool_settings.h"
@@ -116,11 +117,14 @@ Task<SqlResult<LocalTable>> SubscriptionJob::FindTable(Subscription::Table entry
   co_return local;
 }
 
-BoundStatement SubscriptionJob::Advance(DescriptorId table, uint64_t previous_lsn,
-                                        uint64_t lsn) const {
-  return {"SELECT steno.advance_subscription($1, $2, $3, $4, $5)",
-          {std::to_string(subscription.oid), std::to_string(origin.generation),
-           std::to_string(table), LsnToText(previous_lsn), LsnToText(lsn)}};
+BoundStatement SubscriptionJob::Advance(DescriptorId table, uint64_t previous_lsn, uint64_t lsn,
+                                        int64_t commit_time) const {
+  const bool may_store =
+      env.settings == nullptr || kv::HasFormat(*env.settings, ClusterFormat::kNinth);
+  return {
+      "SELECT steno.advance_subscription($1, $2, $3, $4, $5, $6)",
+      {std::to_string(subscription.oid), std::to_string(origin.generation), std::to_string(table),
+       LsnToText(previous_lsn), LsnToText(lsn), std::to_string(may_store ? commit_time : 0)}};
 }
 
 }  // namespace steno::sql

@@ -53,8 +53,9 @@ class SubscriptionJob {
                                                              SubscriptionWork work);
   // 42P01 if the table has been dropped.
   Task<SqlResult<LocalTable>> FindTable(Subscription::Table entry) const;
-  // Returns the call of steno.advance_subscription().
-  BoundStatement Advance(DescriptorId table, uint64_t previous_lsn, uint64_t lsn) const;
+  // Returns the call of steno.advance_subscription(). `commit_time` is as in Origin.
+  BoundStatement Advance(DescriptorId table, uint64_t previous_lsn, uint64_t lsn,
+                         int64_t commit_time = 0) const;
 
  private:
   std::atomic<bool> stopped_ = false;

@@ -64,21 +64,52 @@ Task<SqlResult<bool>> LogsAgree(PublisherLog stored, PublisherLog seen, uint64_t
   co_return position <= fork;
 }
 
-// A position of another log is harmless if the slot begins behind it, as after pg_upgrade.
-Task<SqlStatus> CheckSlotBeginsAfter(uint64_t position, std::string slot,
-                                     SourceConnection* source) {
+// If so, a stream that starts at `position` skips nothing, whichever log the publisher has. That is
+// the case after pg_upgrade.
+Task<SqlResult<bool>> SlotBeginsAfter(uint64_t position, std::string slot,
+                                      SourceConnection* source) {
   std::string query = fmt::format(
       "SELECT 1 FROM pg_catalog.pg_replication_slots WHERE slot_name = {} AND "
       "confirmed_flush_lsn >= {}",
       QuotedText(slot), QuotedText(LsnToText(position)));
   CO_ASSIGN_OR_RETURN(const SourceRows found, co_await source->Query(std::move(query)));
-  if (!found.empty()) co_return SqlStatus();
-  co_return errors::Make(sqlstate::kObjectNotInPrerequisiteState, "the publisher has another log")
+  co_return !found.empty();
+}
+
+SqlError PublisherHasAnotherLog(uint64_t position) {
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState, "the publisher has another log")
       .WithDetail(fmt::format(
           "It is another server, or has lost commits in a failover. Its commits before {} would be "
           "skipped.",
           LsnToText(position)))
       .WithHint("Connect to the previous publisher, or create the subscription again.");
+}
+
+// Different logs can have the same timeline. But if the last commit that the stream would skip is
+// the last one that the subscription has read, both logs are the same up to there.
+Task<SqlStatus> CheckSkippedCommitsWereRead(const SubscriptionJob* job, SourceConnection* source) {
+  const Origin& origin = job->origin;
+  const Subscription& subscription = job->subscription;
+  if (origin.last_commit_time == 0) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const bool skips_none,
+                      co_await SlotBeginsAfter(origin.applied, subscription.slot, source));
+  if (skips_none) co_return SqlStatus();
+  std::string names;
+  for (const std::string& name : subscription.publications) {
+    names += (names.empty() ? "" : ",") + QuotedName(name);
+  }
+  // A commit message is 'C', a byte of flags, the commit's LSN, that of its end, and its time.
+  std::string query = fmt::format(
+      "SELECT encode(substr(data, 19, 8), 'hex') FROM pg_logical_slot_peek_binary_changes({}, {}, "
+      "NULL, 'proto_version', '1', 'publication_names', {}{}) WHERE get_byte(data, 0) = 67 AND "
+      "substr(data, 3, 8) < decode('{:016x}', 'hex') ORDER BY lsn DESC LIMIT 1",
+      QuotedText(subscription.slot), QuotedText(LsnToText(origin.applied)), QuotedText(names),
+      subscription.skips_replicated ? ", 'origin', 'none'" : "", origin.applied);
+  CO_ASSIGN_OR_RETURN(const SourceRows last, co_await source->Query(std::move(query)));
+  const std::string expected =
+      fmt::format("{:016x}", static_cast<uint64_t>(origin.last_commit_time));
+  if (last.empty() || last[0].at(0) == expected) co_return SqlStatus();
+  co_return PublisherHasAnotherLog(origin.applied);
 }
 
 SqlStatus CheckPublisherHasReached(uint64_t position, const PublisherState& publisher) {
@@ -146,9 +177,13 @@ Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
   CO_ASSIGN_OR_RETURN(const bool agree,
                       co_await LogsAgree(job->origin.log, publisher.log, position, source));
   if (!agree && position != 0) {
-    CO_RETURN_IF_ERROR(co_await CheckSlotBeginsAfter(position, job->subscription.slot, source));
+    CO_ASSIGN_OR_RETURN(const bool skips_none,
+                        co_await SlotBeginsAfter(position, job->subscription.slot, source));
+    if (!skips_none) co_return PublisherHasAnotherLog(position);
   }
   CO_RETURN_IF_ERROR(CheckPublisherHasReached(position, publisher));
+  // A Steno cluster has one log, and its slots are lost if a recovery discards commits.
+  if (!publisher.is_steno) CO_RETURN_IF_ERROR(co_await CheckSkippedCommitsWereRead(job, source));
   CheckedLog checked{.log = publisher.log};
   if (!publisher.is_standby) co_return std::move(checked);
   auto second = co_await ConnectToSameServer(job, source);

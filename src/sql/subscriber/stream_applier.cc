@@ -187,6 +187,7 @@ class StreamApplier {
       Begin(message.lsn);
     } else if (message.type == 'C') {
       complete_ = std::max(complete_, message.lsn);
+      commit_time_ = message.commit_time;
       commit_lsn_ = 0;
     } else if (message.type == 'R') {
       targets_[message.relations[0]] = {.remote = std::move(message.relation), .table = {}};
@@ -418,7 +419,8 @@ class StreamApplier {
 
   Task<SqlStatus> CommitBatch() {
     CO_RETURN_IF_ERROR(co_await CheckSameTimeline(&publisher_));
-    SqlResult<int64_t> done = co_await session_.Run(job_.Advance(0, applied_, complete_));
+    SqlResult<int64_t> done =
+        co_await session_.Run(job_.Advance(0, applied_, complete_, commit_time_));
     if (done.has_value()) done = co_await session_.Run(std::string("COMMIT"));
     // A deferred constraint fails only here, and SKIP needs to know the transaction.
     if (!done.has_value() && batch_.size() == 1) commit_lsn_ = batch_[0];
@@ -446,6 +448,7 @@ class StreamApplier {
   uint64_t confirmed_;           // nothing before it is needed again
   uint64_t complete_ = 0;        // all transactions before it have been read
   uint64_t commit_lsn_ = 0;      // of the source transaction that is being read; 0 between two
+  int64_t commit_time_ = 0;      // of the last source transaction that was read
   bool reply_due_ = false;
   int64_t opened_us_ = 0;
   int64_t heard_us_ = 0;

@@ -136,6 +136,7 @@ SqlStatus AddReplicationRecord(std::string_view bytes, ReplicationRecords* recor
   } else if (kind == 'o') {
     Origin& origin = records->origins[oid] = {ReadPosition(r), ReadPosition(r)};
     if (!r.AtEnd()) origin.log = {ReadPosition(r), r.Id()};
+    if (!r.AtEnd()) origin.last_commit_time = r.Signed();
   } else if (kind == 'e') {
     records->epochs[oid] = kv::Timestamp(ReadPosition(r));
   } else if (kind != 'n') {
@@ -351,6 +352,7 @@ void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin) {
   if (origin.log.system != 0) {
     WritePositions(w, {origin.log.system});
     w.Varint(origin.log.timeline);
+    if (origin.last_commit_time != 0) w.SignedVarint(origin.last_commit_time);
   }
   txn->Put(ReplicationKey("origin", oid), w.Take());
 }

@@ -116,6 +116,9 @@ struct Origin {
   uint64_t generation = 0;  // counts changes of the definition, and fences outdated workers
   uint64_t applied = 0;     // the end of the last source transaction that was applied
   PublisherLog log = {};
+  // The publisher's time of the last commit before `applied`, which identifies that commit. 0: not
+  // known, as always before cluster format 9.
+  int64_t last_commit_time = 0;
 };
 
 struct SubscriptionWorker {

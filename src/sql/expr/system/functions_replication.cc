@@ -80,7 +80,7 @@ std::unique_ptr<SetGenerator> SlotChangeRows(CallFrame& f) {
   return AskHostForRows(f, CallOf(std::move(call)));
 }
 
-// (subscription, generation, table, previous, lsn)
+// (subscription, generation, table, previous, lsn, commit time)
 Datum AdvanceSubscription(CallFrame& f) {
   return VoidUnlessFailed(
       AskHost(f, CallOf({.kind = ReplicationKind::kAdvanceSubscription,
@@ -88,7 +88,8 @@ Datum AdvanceSubscription(CallFrame& f) {
                          .subscription = static_cast<uint32_t>(f.arg(0).as_int()),
                          .generation = static_cast<uint64_t>(f.arg(1).as_int()),
                          .table = static_cast<uint32_t>(f.arg(2).as_int()),
-                         .previous_lsn = ToLsn(f.arg(3))})));
+                         .previous_lsn = ToLsn(f.arg(3)),
+                         .commit_time = f.arg(5).as_int()})));
 }
 
 std::unique_ptr<SetGenerator> SubscriptionStatusRows(CallFrame& f) {
@@ -236,7 +237,7 @@ void AddReplicationFunctions(FunctionList* out) {
       Fn("pg_relation_filenode", {kRegClass}, kOid, RelationFilenode, Volatility::kStable));
   for (FunctionDef& def : std::span(*out).subspan(first_added))
     def.added_in = ClusterFormat::kBoundRoutines;
-  add(Fn("steno.advance_subscription", {kOid, kInt8, kOid, kLsnType, kLsnType}, kVoid,
+  add(Fn("steno.advance_subscription", {kOid, kInt8, kOid, kLsnType, kLsnType, kInt8}, kVoid,
          AdvanceSubscription, Volatility::kVolatile));
   add(RowsFn("steno.subscription_status", {}, SubscriptionStatusRows,
              {"name", "state", "tables", "copied_tables", "copied_rows", "confirmed_lsn",

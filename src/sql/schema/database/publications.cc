@@ -505,6 +505,12 @@ Task<SqlStatus> PutChangedSubscription(kv::Txn* txn, const Subscription* subscri
   CO_ASSIGN_OR_RETURN(const auto stored, co_await LockOrigin(txn, subscription->oid));
   Origin origin = stored.value_or(Origin());
   ++origin.generation;
+  // With other options, the publisher would send other commits.
+  CO_ASSIGN_OR_RETURN(const auto before, co_await LockSubscription(txn, subscription->oid));
+  if (before.has_value() && (before->publications != subscription->publications ||
+                             before->skips_replicated != subscription->skips_replicated)) {
+    origin.last_commit_time = 0;
+  }
   PutOrigin(txn, subscription->oid, origin);
   PutSubscription(txn, *subscription);
   co_return SqlStatus();

@@ -235,7 +235,8 @@ class StreamTest(unittest.TestCase):
         self.assertEqual(["t: DELETE: id:1", "t: UPDATE: id:2 u:2", "t: INSERT: id:1 u:3"], self.consume())
 
     def test_one_statement_moves_ranges(self) -> None:
-        self.sql("""CREATE TABLE t (id int PRIMARY KEY, r int4range, pad text, EXCLUDE USING gist (r WITH &&));
+        self.sql("""CREATE TABLE t (id int PRIMARY KEY, r int4range, pad text,
+                                    EXCLUDE USING gist (r WITH &&));
                     INSERT INTO t VALUES (1, '[0,10)'), (2, '[10,20)')""")
         self.create_slot()
 

@@ -86,7 +86,7 @@ class ReplicationTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cluster = cls.enterClassContext(c.Cluster(nodes=1))
-        cluster.start()
+        cluster.start("--locality=region=eu")
         cls.node = cluster.nodes[0]
         cls.postgres = cls.enterClassContext(r.Postgres())
 

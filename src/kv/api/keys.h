@@ -15,8 +15,8 @@
 //   \x06 c <object><part>   comments                                     versions
 //   \x10 <table><index><columns...>   rows and index entries             versions
 //
-// The upper half of <table> is its tablespace, so each tablespace is one span. That of pg_default
-// comes first, and ends with the operation logs. Tables are in the order of their ids only within
+// The upper half of <table> is its tablespace, so each tablespace is one span, which ends with its
+// operation logs. That of pg_default comes first. Tables are in the order of their ids only within
 // a tablespace.
 //
 // Integers in keys are order-preserving (base/encoding.h). Everything from kGlobalMin on is user
@@ -128,8 +128,7 @@ struct TableKeyId {
   TablespaceId tablespace = kDefaultTablespace;
   uint32_t id = 0;
 };
-// For what is never anywhere else: table locks, large objects, operation logs, and system and
-// temporary tables.
+// For what is never anywhere else: table locks, large objects, and system and temporary tables.
 constexpr TableKeyId InDefaultTablespace(uint32_t id) {
   return {kDefaultTablespace, id};
 }

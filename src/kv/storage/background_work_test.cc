@@ -2,11 +2,15 @@
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
+#include <atomic>
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "absl/synchronization/notification.h"
+#include "absl/time/time.h"
 #include "base/rng.h"
 #include "kv/storage/mvcc_key.h"
 #include "kv/storage/rocks_engine.h"
@@ -80,6 +84,50 @@ TEST_F(BackgroundWorkTest, ANewIndexBehindALargeOneBypassesLevel0) {
   const uint64_t before = engine_->Stats().level0_files;
   IngestRow('b');
   EXPECT_EQ(engine_->Stats().level0_files, before);
+}
+
+TEST_F(BackgroundWorkTest, ReclaimingFreesASpanBesideNewerFiles) {
+  const EngineSpan span{Cf::kData, MvccBound(KeyIn('b', 0)), MvccBound(KeyIn('c', 0))};
+  Fill('b', 1500);
+  ASSERT_TRUE(engine_->Reclaim(span).ok());
+  EXPECT_GT(engine_->Stats().sst_bytes, 1'500'000U);
+  WriteBatch cleared;
+  cleared.DeleteRange(Cf::kData, span.start, span.end);
+  ASSERT_TRUE(engine_->Write(std::move(cleared)).ok());
+  ASSERT_TRUE(engine_->Flush().ok());
+  Fill('a', 10);
+  Fill('c', 10);
+  ASSERT_TRUE(engine_->Reclaim(span).ok());
+  EXPECT_LT(engine_->Stats().sst_bytes, 100'000U);
+  const auto kept = engine_->Get(Cf::kData, EncodeMvccKey(KeyIn('c', 9), hlc::Timestamp(5)));
+  EXPECT_TRUE(kept.value().has_value());
+}
+
+// Each batch writes one number to both families, as a command writes rows and its applied index.
+TEST_F(BackgroundWorkTest, ReclaimingBesideWritesFlushesBothFamiliesAtOnePoint) {
+  const std::string row = EncodeMvccKey(KeyIn('a', 0), hlc::Timestamp(9));
+  const EngineSpan span{Cf::kData, MvccBound(KeyIn('a', 0)), MvccBound(KeyIn('b', 0))};
+  Fill('a', 1100);
+  ASSERT_TRUE(engine_->Flush().ok());
+  std::atomic<int> written = 0;
+  absl::Notification done;
+  std::thread writer([&] {
+    for (; !done.WaitForNotificationWithTimeout(absl::Microseconds(100)); ++written) {
+      WriteBatch batch;
+      batch.Put(Cf::kData, row, absl::StrCat(written.load()));
+      batch.Put(Cf::kLocal, "applied", absl::StrCat(written.load()));
+      EXPECT_TRUE(engine_->Write(std::move(batch)).ok());
+    }
+  });
+  while (written == 0) std::this_thread::yield();
+  for (int round = 0; round < 5; ++round) {
+    EXPECT_TRUE(engine_->Reclaim(span).ok());
+    const auto applied = engine_->GetFlushed(Cf::kLocal, "applied").value();
+    EXPECT_TRUE(applied.has_value());
+    EXPECT_EQ(engine_->GetFlushed(Cf::kData, row).value(), applied);
+  }
+  done.Notify();
+  writer.join();
 }
 
 }  // namespace

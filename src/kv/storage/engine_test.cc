@@ -446,7 +446,6 @@ TEST(RocksEngine, CompactsASmallSpanOfManyDeletedKeys) {
   EXPECT_EQ(engine->Stats().flush_written_bytes, 0u);
   delete_keys(100, 2000);
   EXPECT_GT(engine->Stats().flush_written_bytes, 0u);
-  // Only the small file of the local family is left.
   EXPECT_LT(engine->Stats().sst_bytes, engine->Stats().flush_written_bytes / 2);
 }
 

@@ -8,7 +8,6 @@
 #include "base/log.h"
 
 namespace steno::storage {
-namespace {
 
 bool IsNearStall(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {
   uint64_t waiting = 0;
@@ -22,8 +21,6 @@ bool IsNearStall(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {
          files + kMemtablesMax >= limits.level0_slowdown_writes_trigger ||
          debt >= limits.soft_pending_compaction_bytes_limit / 4 * 3;
 }
-
-}  // namespace
 
 // RocksDB returns this property only as text.
 uint64_t Level0FilesOf(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family) {

@@ -18,6 +18,9 @@ inline constexpr int kMemtablesMax = 3;
 
 uint64_t Level0FilesOf(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family);
 
+// Whether the next flushes of the family may make RocksDB delay or stop writes.
+bool IsNearStall(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family);
+
 // Whether flushes and compactions need their full speed to avoid a backlog. `memtable_bytes` is the
 // size at which a memtable is sealed.
 bool IsFallingBehind(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family, uint64_t memtable_bytes);
@@ -46,6 +49,9 @@ class RocksBacklog final : public rocksdb::EventListener {
   void OnWritten() {
     if (sealed_.load() && sealed_.exchange(false)) stale_ = true;
   }
+
+  // For compactions that RocksDB does not report.
+  void OnFilesChanged() { stale_ = true; }
 
   void OnMemTableSealed(const rocksdb::MemTableInfo&) override { sealed_ = true; }
   void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { stale_ = true; }

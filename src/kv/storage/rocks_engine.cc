@@ -32,6 +32,8 @@
 #include "kv/storage/rocks_partitioner.h"
 #include "kv/storage/rocks_read_latency.h"
 #include "kv/storage/rocks_reader.h"
+#include "kv/storage/rocks_recovery.h"
+#include "kv/storage/rocks_span_compaction.h"
 #include "kv/storage/rocks_sst.h"
 #include "kv/storage/rocks_throttle.h"
 #include "kv/storage/rocks_util.h"
@@ -76,6 +78,8 @@ struct RocksEngine::Rep {
   RocksHandles handles{};
   std::atomic<uint64_t> ingest_number{1};
   std::atomic<uint64_t> ssts{0};
+  std::atomic<bool> reclaims = true;
+  std::unique_ptr<BacklogWatcher> backlog_watcher;  // null in a simulation
 
   RocksSource source() {
     return {.db = db.get(), .handles = handles, .errors = &read_errors, .spares = &spare_iterators};
@@ -91,6 +95,7 @@ struct RocksEngine::Rep {
   std::pair<uint64_t, bool> CountInMemory(const EngineSpan& span, uint64_t keys_max) const;
   // Reads the whole span, which should be small.
   bool HasRunOfDeletedKeys(const EngineSpan& span) const;
+  void WatchBacklog();
 };
 
 namespace {
@@ -287,6 +292,15 @@ bool RocksEngine::Rep::HasRunOfDeletedKeys(const EngineSpan& span) const {
   return it->status().IsIncomplete();
 }
 
+void RocksEngine::Rep::WatchBacklog() {
+  std::vector<IdleBacklogWatch> watches;
+  watches.reserve(handles.size());
+  for (rocksdb::ColumnFamilyHandle* handle : handles) watches.emplace_back(db.get(), handle);
+  backlog_watcher = std::make_unique<BacklogWatcher>([watches = std::move(watches)]() mutable {
+    for (IdleBacklogWatch& watch : watches) watch.Look();
+  });
+}
+
 RocksEngine::RocksEngine(std::unique_ptr<Rep> rep) : rep_(std::move(rep)) {}
 
 absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) {
@@ -309,6 +323,7 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
   db_options.listeners.push_back(rep->read_latency);
   db_options.listeners.push_back(rep->long_bounds);
   db_options.listeners.push_back(rep->spare_iterators.NewListener());
+  ForbidResumingFlush(&db_options);
   const std::vector<rocksdb::ColumnFamilyDescriptor> families = {
       {rocksdb::kDefaultColumnFamilyName, MakeCfOptions(Cf::kLocal, rep->options, rep->cache)},
       {"data", MakeCfOptions(Cf::kData, rep->options, rep->cache)},
@@ -326,10 +341,12 @@ absl::StatusOr<std::unique_ptr<RocksEngine>> RocksEngine::Open(Options options) 
     CHECK_EQ(engine->rep_->handles[id]->GetID(), id);
   }
   RETURN_IF_ERROR(ClearDirectory(engine->rep_->env, engine->rep_->ingest_dir()));
+  if (!engine->rep_->simulated()) engine->rep_->WatchBacklog();
   return engine;
 }
 
 RocksEngine::~RocksEngine() {
+  rep_->backlog_watcher.reset();
   rep_->throttle->YieldWhile({});
   rep_->spare_iterators.Drop();
   for (rocksdb::ColumnFamilyHandle* handle : rep_->handles) {
@@ -408,6 +425,7 @@ absl::Status RocksEngine::Flush() {
   RETURN_IF_ERROR(ToStatus(rep_->db->Flush(rocksdb::FlushOptions(), all)));
   if (!rep_->simulated()) return absl::OkStatus();
   if (rep_->Level0Files() <= kSimulatedLevel0FilesMax) return absl::OkStatus();
+  // A simulation has one thread, so the flush of CompactRange is atomic.
   for (rocksdb::ColumnFamilyHandle* handle : all) {
     RETURN_IF_ERROR(
         ToStatus(rep_->db->CompactRange(rocksdb::CompactRangeOptions(), handle, nullptr, nullptr)));
@@ -510,30 +528,23 @@ absl::Status RocksEngine::VerifyChecksums() {
 // What a tombstone covers counts as data when RocksDB picks files to compact, so a span that was
 // cleared would keep its files until others are written over it.
 absl::Status RocksEngine::Reclaim(const EngineSpan& span) {
-  if (rep_->simulated()) return absl::OkStatus();
+  if (rep_->simulated() || !rep_->reclaims) return absl::OkStatus();
   if (ApproximateBytes(span) < kReclaimBytesMin && !rep_->HasRunOfDeletedKeys(span)) {
     return absl::OkStatus();
   }
-  // Before RocksDB 8.1, CompactRange leaves a family out of its atomic flush if that is empty just
-  // before writes are stopped. After a crash, rows and their applied state could then disagree. A
-  // running flush can empty either family, so each gets a tombstone for a key that is never used.
-  WriteBatch filler;
-  filler.Delete(Cf::kLocal, "\x01");
-  filler.Delete(Cf::kData, MvccBound("\x01"));
-  RETURN_IF_ERROR(Write(std::move(filler)));
-  rocksdb::CompactRangeOptions options;
-  options.exclusive_manual_compaction = false;
-  // Files may have come to the last level as they were, with what they delete.
-  options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
-  const rocksdb::Slice start = ToSlice(span.start);
-  const rocksdb::Slice end = ToSlice(span.end);
-  const rocksdb::Status status =
-      rep_->db->CompactRange(options, rep_->handle(span.cf), &start, &end);
+  RETURN_IF_ERROR(Flush());
+  const rocksdb::Status status = CompactSpan(rep_->db.get(), rep_->handle(span.cf),
+                                             {ToSlice(span.start), ToSlice(span.end)}, [this] {
+                                               rep_->spare_iterators.Drop();
+                                               rep_->backlog->OnFilesChanged();
+                                               rep_->long_bounds->Count(rep_->db.get());
+                                             });
   // Whoever closes the engine has stopped it.
   return status.IsIncomplete() ? absl::OkStatus() : ToStatus(status);
 }
 
 void RocksEngine::StopReclaiming() {
+  rep_->reclaims = false;
   rep_->db->DisableManualCompaction();
 }
 

@@ -94,7 +94,7 @@ class RocksEngine : public Engine {
   absl::Status ReadError() const override;
   absl::Status VerifyChecksums() override;
   absl::Status Reclaim(const EngineSpan& span) override;
-  // Ends what Reclaim() is doing, in other threads; it does nothing from then on. Before closing.
+  // Ends a running Reclaim() after its current file; it does nothing from then on. Before closing.
   void StopReclaiming();
 
   EngineStats Stats() const;

@@ -48,10 +48,10 @@ class LongFileBounds final : public rocksdb::EventListener {
     Count(db);
   }
 
- private:
   // It visits all files, so it runs on the thread that has changed them.
   void Count(rocksdb::DB* db);
 
+ private:
   absl::Mutex count_mu_;  // keeps an older count from replacing a newer one
   std::atomic<bool> has_counted_ = false;
   std::atomic<int64_t> bytes_ = 0;

@@ -30,7 +30,7 @@ if(TARGET steno)
               garbage_collection history ids init login_rules login_tokens logs overload
               lost_node new_tables node_down pgbench_kill placement_faults privileges ranges ready
               replication replication_fall_back replication_retention replication_streams
-              replication_roles run_as_owner safe_defaults
+              replication_roles row_versions run_as_owner safe_defaults
               scheduled_backups schema_changes statement_history stores tablespaces time_zone_data
               restore_points upgrade_guards vanished_client)
   set(working backup busy_tables expiry_large priority

@@ -58,6 +58,18 @@ TEST_F(RemoteWrites, ForwardingChangesNoResult) {
   EXPECT_EQ(TripsOf(n, "UPDATE there SET b = 2 WHERE k = 1.5", "UPDATE 1"), 1) << "it is forwarded";
 }
 
+TEST_F(RemoteWrites, AForwardedUpdateChangesXmin) {
+  const int n = Follower();
+  const std::string read = "SELECT xmin FROM c WHERE id = 2";
+  std::string before = Sql(n, read);
+  // Without a stored version, the second update would leave the same hash of the values.
+  for (int update = 0; update < 2; ++update) {
+    EXPECT_EQ(TripsOf(n, "UPDATE c SET n = n WHERE id = 2", "UPDATE 1"), 1);
+    const std::string after = Sql(n, read);
+    EXPECT_NE(std::exchange(before, after), after);
+  }
+}
+
 TEST_F(RemoteWrites, AnUpdateWhoseAnswerIsLostTakesEffectOnce) {
   const int n = Follower();
   const int leaseholder = Leaseholder();

@@ -186,7 +186,9 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
     return shown;
   }
   const Partitions which = only ? Partitions::kNone : Partitions::kPrunable;
-  ASSIGN_OR_RETURN(const TablePtr table, WithPartitions(AsTable(*found), context_.view, which));
+  ASSIGN_OR_RETURN(
+      const TablePtr table,
+      WithPartitions(WithVersionIfRead(AsTable(*found), *context_.view), context_.view, which));
   RETURN_IF_ERROR(CheckReadable(*table, context_.will_run));
   context_.reads.relations.emplace_back(table);
   if (table->is_virtual) context_.traits.needs_system_catalog = true;

@@ -11,6 +11,7 @@
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/place_ctes.h"
+#include "sql/binder/query/xmin_order.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/routine/variables.h"
 #include "sql/binder/stored/field_search.h"
@@ -113,6 +114,11 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   out.cacheable = context.traits.cacheable;
   if (!out.ctes.empty()) PlaceCtes(&out);
   RETURN_IF_ERROR(CheckHeights(out));
+  // An updatable view binds its system columns in a context of their own.
+  const bool may_read_xmin = !context.reads.system_rows.empty() ||
+                             (context.view != nullptr && !context.view->versioned_tables().empty());
+  if (may_read_xmin && context.will_run && context.names == nullptr)
+    RETURN_IF_ERROR(CheckXminIsNotOrdered(out));
   const OwnTypes* const own = context.settings->own_types;
   out.needs_system_catalog = out.needs_system_catalog || PrintsObjectNames(out, own);
   if (!out.needs_system_catalog && context.view != nullptr && PrintsSearchNames(out)) {

@@ -103,7 +103,7 @@ CatalogView::Loaded CatalogView::WithTime(Loaded loaded) const {
 
 bool CatalogView::has_needs() const {
   return !needed_names_.empty() || !needed_ids_.empty() || need_snapshot_ || need_roles_ ||
-         !needed_name_formats_.empty() ||
+         need_versions_ || !needed_name_formats_.empty() ||
          std::ranges::any_of(past_, [](const auto& past) { return past.second->has_needs(); });
 }
 
@@ -117,6 +117,7 @@ void CatalogView::BeginAttempt() {
   needed_name_formats_.clear();
   need_snapshot_ = false;
   need_roles_ = false;
+  need_versions_ = false;
 }
 
 const RelationAccess& CatalogSnapshot::AccessOf(DescriptorId relation) const {

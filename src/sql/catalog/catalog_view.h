@@ -218,6 +218,11 @@ class CatalogView {
   // Empty for the present.
   kv::Timestamp as_of() const { return as_of_; }
 
+  // The tables whose xmin the statement reads (rows/row_version.h). The binder learns of that after
+  // it has bound the table, so adding one is a need, for which nothing has to be loaded.
+  const std::set<DescriptorId>& versioned_tables() const { return versioned_tables_; }
+  void AddVersionedTable(DescriptorId id) { need_versions_ |= versioned_tables_.insert(id).second; }
+
   bool has_needs() const;
   // Forgets what binding noted, for another attempt (what was loaded stays).
   void BeginAttempt();
@@ -307,6 +312,8 @@ class CatalogView {
   std::set<DescriptorId> needed_ids_;
   std::map<NamedObject, ClusterFormat> name_formats_;
   std::set<NamedObject> needed_name_formats_;
+  std::set<DescriptorId> versioned_tables_;
+  bool need_versions_ = false;
   bool need_snapshot_ = false;
   RolesPtr roles_;
   bool roles_cached_ = false;

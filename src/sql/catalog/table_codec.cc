@@ -71,9 +71,10 @@ std::vector<int> RowKeyOrdinals(const TableDescriptor& table) {
   return ordinals;
 }
 
-std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> row) {
+std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> row,
+                           RowVersion version) {
   std::string value;
-  EntryEncoder(table, table.primary()).EncodeValue(row, &value);
+  EntryEncoder(table, table.primary()).EncodeValue(row, &value, version);
   return value;
 }
 

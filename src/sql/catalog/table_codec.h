@@ -24,6 +24,7 @@
 #include "kv/api/columns.h"
 #include "kv/api/types.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/rows/row_version.h"
 #include "sql/types/batch.h"
 #include "sql/types/sql_error.h"
 
@@ -33,7 +34,8 @@ namespace steno::sql {
 kv::Key PrimaryKeyOf(const TableDescriptor& table, std::span<const Datum> row);
 // The columns that PrimaryKeyOf reads. The first one is never NULL.
 std::vector<int> RowKeyOrdinals(const TableDescriptor& table);
-std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> row);
+std::string PrimaryValueOf(const TableDescriptor& table, std::span<const Datum> row,
+                           RowVersion version = RowVersion::kNone);
 
 struct IndexEntry {
   kv::Key key;

@@ -68,6 +68,8 @@ RowWriter::RowWriter(TablePtr table, const RowRules* rules, std::shared_ptr<cons
                                                 table_->tree.get(), rules, &references_, context)),
       exclusions_(table_, rules, context),
       calls_(context->routines != nullptr && RulesCallRoutines(*rules)),
+      version_(RowVersionFor(*table_, context->eval == nullptr ? nullptr : context->eval->session)),
+      version_ordinal_(table_->OrdinalOf(kRowVersionId)),
       registration_(context->writers, table_->id, table_->tree.get(),
                     [this] { return EndBulk(); }) {
   if (reads_first && partitions_ != nullptr) partitions_->OpenAllLeaves();
@@ -86,6 +88,10 @@ SqlStatus Assign(const std::vector<Assignment>& assignments, EvalContext* eval, 
 }  // namespace
 
 SqlStatus RowWriter::Compute(Row* row) const {
+  if (version_ordinal_ >= 0) {
+    (*row)[static_cast<size_t>(version_ordinal_)] =
+        version_ == RowVersion::kNone ? Datum::Null() : Datum::Int(static_cast<int64_t>(version_));
+  }
   if (partitions_ != nullptr) return partitions_->Compute(row);
   RETURN_IF_ERROR(Assign(rules_->computed, context_->eval, row));
   return Assign(rules_->indexed, context_->eval, row);
@@ -394,7 +400,7 @@ Task<SqlResult<std::optional<Row>>> RowWriter::FindExisting(
 
 void RowWriter::PutRow(const Row& row) {
   kv::Txn* txn = context_->txn;
-  txn->Put(PrimaryKeyOf(*table_, row), PrimaryValueOf(*table_, row));
+  txn->Put(PrimaryKeyOf(*table_, row), PrimaryValueOf(*table_, row, version_));
   for (const IndexDescriptor& index : table_->indexes) {
     if (index.primary || !Writable(index)) continue;
     for (IndexEntry& entry : IndexEntriesOf(*table_, index, row)) {
@@ -457,7 +463,7 @@ Task<SqlStatus> RowWriter::UpdateTogether(std::span<const Row> old_rows,
   }
   if (table_->streamed) CO_RETURN_IF_ERROR(co_await CheckFitsSubscriber(new_rows, old_rows));
   // All old keys go first: a statement may exchange the keys of two rows.
-  EntryChanges changes = EntryChangesOf(*table_, old_rows, new_rows);
+  EntryChanges changes = EntryChangesOf(*table_, old_rows, new_rows, version_);
   for (kv::Key& key : changes.removed) context_->txn->Delete(std::move(key));
   if (!changes.open.empty()) {
     CO_RETURN_IF_ERROR(co_await RemoveOpen(std::move(changes.open), new_rows));
@@ -512,7 +518,7 @@ Task<SqlStatus> RowWriter::EndChunks() {
     CO_RETURN_IF_ERROR(CheckCancel(*context_));
     CO_ASSIGN_OR_RETURN(const RowPairs::Chunk chunk, postponed_->Get(&next));
     CO_RETURN_IF_ERROR(co_await CheckMoved(chunk.old_rows, chunk.new_rows));
-    EntryChanges changes = EntryChangesOf(*table_, chunk.old_rows, chunk.new_rows);
+    EntryChanges changes = EntryChangesOf(*table_, chunk.old_rows, chunk.new_rows, version_);
     for (auto& [key, value] : changes.puts) context_->txn->Put(std::move(key), std::move(value));
     OldEntries(table_.get(), rules_, context_).PutTokens(chunk.old_rows, chunk.new_rows);
     CO_RETURN_IF_ERROR(co_await WriteVectorEntries(table_.get(), {}, chunk.new_rows, context_));
@@ -653,7 +659,7 @@ Task<SqlStatus> RowWriter::AddBulk(std::span<const Row> rows) {
       if (Writable(index)) indexes.push_back(&index);
     }
     bulk_.emplace(
-        table_.get(), indexes, context_->txn,
+        table_.get(), indexes, version_, context_->txn,
         [this](const IndexDescriptor& index, const Row& row) { return DuplicateError(index, row); },
         &context_->memory);
   }

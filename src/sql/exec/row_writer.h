@@ -170,6 +170,8 @@ class RowWriter {
   const std::unique_ptr<PartitionWriter> partitions_;  // null unless the table is partitioned
   Exclusions exclusions_;
   const bool calls_;
+  const RowVersion version_;
+  const int version_ordinal_;  // -1 unless the statement reads xmin
   bool reads_own_rows_ = false;
   bool assumes_unique_ = false;
   bool logs_inserts_ = true;

@@ -7,6 +7,8 @@
 #include "absl/hash/hash.h"
 #include "sql/expr/function.h"
 #include "sql/types/compare.h"
+#include "sql/types/evaluation_scope.h"
+#include "sql/types/tid.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -36,6 +38,11 @@ Datum MembersOf(const Expr& e) {
 bool IsFixed(const Expr& array) {
   return array.kind == ExprKind::kExecParam || array.kind == ExprKind::kParameter ||
          array.kind == ExprKind::kConstant;
+}
+
+// As the operator, and unlike Compare, it lets a printed tid equal a row's.
+bool FieldsDiffer(TypeId type, const Datum& a, const Datum& b) {
+  return (type == TypeId::kTid ? CompareTidsAsKnown(a, b) : Compare(type, a, b)) != 0;
 }
 
 bool HasNull(std::span<const Datum> fields) {
@@ -85,8 +92,15 @@ class ArrayLookups::Table {
     built_ = true;
   }
 
-  Found Find(std::span<const Datum> fields) const {
-    if (index_.contains(fields.data())) return Found::kYes;
+  Found Find(std::span<const Datum> fields, EvalContext& context) const {
+    if (const auto found = index_.find(fields.data()); found != index_.end()) {
+      for (size_t i = 0; i < types_.size(); ++i) {
+        if (types_[i] == TypeId::kTid &&
+            !NoteTidMatch(fields[i], (*found)[i], &context.matched_tids))
+          AbortStatement(AmbiguousTid());
+      }
+      return Found::kYes;
+    }
     for (const Datum* open : open_) {
       if (MayEqual(fields.data(), open)) return Found::kUnknown;
     }
@@ -108,7 +122,7 @@ class ArrayLookups::Table {
     const std::vector<TypeId>* types;
     bool operator()(const Datum* a, const Datum* b) const {
       for (size_t i = 0; i < types->size(); ++i) {
-        if (Compare((*types)[i], a[i], b[i]) != 0) return false;
+        if (FieldsDiffer((*types)[i], a[i], b[i])) return false;
       }
       return true;
     }
@@ -122,7 +136,7 @@ class ArrayLookups::Table {
   // Equal but for the fields that are NULL in `open`.
   bool MayEqual(const Datum* fields, const Datum* open) const {
     for (size_t i = 0; i < types_.size(); ++i) {
-      if (!open[i].is_null() && Compare(types_[i], fields[i], open[i]) != 0) return false;
+      if (!open[i].is_null() && FieldsDiffer(types_[i], fields[i], open[i])) return false;
     }
     return true;
   }
@@ -149,7 +163,7 @@ const ArrayLookups::Table* ArrayLookups::TableFor(const Expr& e, const Datum& ar
 }
 
 std::optional<ArrayLookups::Found> ArrayLookups::Find(const Expr& e, const Datum& array,
-                                                      const Datum& value) {
+                                                      const Datum& value, EvalContext& context) {
   if (array.as_array().elements.size() < kElementsMin || !IsFixed(*e.args[1])) return std::nullopt;
   const auto [it, first] = entries_.try_emplace(&e);
   if (first) it->second.usable = ComparesByHash(e, ElementOf(e.args[1]->type.id));
@@ -157,10 +171,11 @@ std::optional<ArrayLookups::Found> ArrayLookups::Find(const Expr& e, const Datum
   const TypeId type = e.args[0]->type.id;
   const Table* table = TableFor(e, array, {&type, 1});
   if (table == nullptr) return std::nullopt;
-  return table->Find({&value, 1});
+  return table->Find({&value, 1}, context);
 }
 
-std::optional<ArrayLookups::Found> ArrayLookups::FindInList(const Expr& e, const Datum& value) {
+std::optional<ArrayLookups::Found> ArrayLookups::FindInList(const Expr& e, const Datum& value,
+                                                            EvalContext& context) {
   if (e.args.size() <= kElementsMin) return std::nullopt;
   const auto [it, first] = entries_.try_emplace(&e);
   const Entry& entry = it->second;
@@ -169,18 +184,19 @@ std::optional<ArrayLookups::Found> ArrayLookups::FindInList(const Expr& e, const
   const TypeId type = e.args[0]->type.id;
   const Table* table = TableFor(e, entry.members, {&type, 1});
   if (table == nullptr) return std::nullopt;
-  return table->Find({&value, 1});
+  return table->Find({&value, 1}, context);
 }
 
 std::optional<ArrayLookups::Found> ArrayLookups::FindRow(const Expr& e, const Datum& array,
-                                                         std::span<const Datum> fields) {
+                                                         std::span<const Datum> fields,
+                                                         EvalContext& context) {
   if (array.as_array().elements.size() < kElementsMin) return std::nullopt;
   if (!IsFixed(*e.args.back()) || HasNull(fields)) return std::nullopt;
   absl::InlinedVector<TypeId, 4> types;
   for (size_t i = 0; i < fields.size(); ++i) types.push_back(e.args[i]->type.id);
   const Table* table = TableFor(e, array, {types.data(), types.size()});
   if (table == nullptr) return std::nullopt;
-  return table->Find(fields);
+  return table->Find(fields, context);
 }
 
 }  // namespace steno::sql

@@ -27,11 +27,13 @@ class ArrayLookups {
 
   // Whether `value` equals an element, for the kArrayOp `e`. None: it has to be compared with each.
   // REQUIRES: neither is null.
-  std::optional<Found> Find(const Expr& e, const Datum& array, const Datum& value);
+  std::optional<Found> Find(const Expr& e, const Datum& array, const Datum& value,
+                            EvalContext& context);
   // The same for the members of the kInList `e`. None, too, where these are no constants.
-  std::optional<Found> FindInList(const Expr& e, const Datum& value);
+  std::optional<Found> FindInList(const Expr& e, const Datum& value, EvalContext& context);
   // The same for the call `e` of row_in, whose array has rows; the fields may be NULL.
-  std::optional<Found> FindRow(const Expr& e, const Datum& array, std::span<const Datum> fields);
+  std::optional<Found> FindRow(const Expr& e, const Datum& array, std::span<const Datum> fields,
+                               EvalContext& context);
 
  private:
   class Table;

@@ -58,6 +58,9 @@ struct EvalContext {
   // their rows are there.
   int64_t sleep_micros = 0;
 
+  // By its number, the row that each tid without a key has matched (types/tid.h).
+  std::map<int64_t, Datum> matched_tids = {};
+
   // Kernels report here; the evaluator stops at the first failure and takes it out.
   Datum Fail(SqlError e) {
     if (!failed) error = std::move(e);

@@ -184,7 +184,8 @@ class RowEvaluator {
       if (context_.failed) return Datum::Null();
     }
     if (lookups_ != nullptr && e.function == RowInFunction() && !args.back().is_null()) {
-      const auto found = lookups_->FindRow(e, args.back(), {args.data(), args.size() - 1});
+      const auto found =
+          lookups_->FindRow(e, args.back(), {args.data(), args.size() - 1}, context_);
       if (found.has_value()) return FromTruth(TruthOf(*found));
     }
     return ApplyNode(e, {args.data(), args.size()}, context_);
@@ -293,7 +294,7 @@ class RowEvaluator {
     const Datum operand = Eval(*e.args[0]);
     if (context_.failed) return Datum::Null();
     if (lookups_ != nullptr && !operand.is_null()) {
-      const auto in_list = lookups_->FindInList(e, operand);
+      const auto in_list = lookups_->FindInList(e, operand, context_);
       if (in_list.has_value()) {
         return FromTruth(e.negated ? Negation(TruthOf(*in_list)) : TruthOf(*in_list));
       }
@@ -314,7 +315,7 @@ class RowEvaluator {
     const Datum array = Eval(*e.args[1]);
     if (context_.failed || array.is_null()) return Datum::Null();
     if (lookups_ != nullptr && !left.is_null()) {
-      const auto found = lookups_->Find(e, array, left);
+      const auto found = lookups_->Find(e, array, left, context_);
       if (found.has_value()) return FromTruth(e.flag ? Negation(TruthOf(*found)) : TruthOf(*found));
     }
     const Truth decisive = e.flag ? Truth::kFalse : Truth::kTrue;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/cluster_format.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
 
@@ -35,6 +36,10 @@ class FunctionHost {
   virtual int64_t statement_time() const = 0;
   virtual int64_t clock_time() const = 0;
   virtual int64_t server_start_time() const { return clock_time(); }
+  // The format that the cluster is known to have. It lags after a start and after finalizing.
+  virtual ClusterFormat cluster_format() const { return kOldestServedFormat; }
+  // How many transactions the session has committed.
+  virtual uint64_t commit_count() const { return 0; }
   // The text of a setting; none: 42704.
   virtual std::optional<std::string> setting(std::string_view name) const = 0;
   // 57P03 if that text is only a default, because the node has not read the cluster's value yet.

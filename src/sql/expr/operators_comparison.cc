@@ -12,6 +12,7 @@
 #include "sql/types/text/citext.h"
 #include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
+#include "sql/types/tid.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -47,6 +48,14 @@ Datum CompareStrings(CallFrame& f) {
   return Datum::Bool(Holds<O>(f.arg(0).as_string(), f.arg(1).as_string()));
 }
 
+template <Order O>
+Datum CompareTids(CallFrame& f) {
+  const int order = CompareTidsAsKnown(f.arg(0), f.arg(1));
+  if (order == 0 && !NoteTidMatch(f.arg(0), f.arg(1), &f.context.matched_tids))
+    return f.Fail(AmbiguousTid());
+  return Datum::Bool(Holds<O>(order, 0));
+}
+
 template <TypeId T, Order O>
 Datum CompareAs(CallFrame& f) {
   return Datum::Bool(Holds<O>(Compare(T, f.arg(0), f.arg(1)), 0));
@@ -70,6 +79,8 @@ struct Kernels {
 
 constexpr Kernels kInts{CompareInts<Order::kEq>, CompareInts<Order::kNe>, CompareInts<Order::kLt>,
                         CompareInts<Order::kLe>, CompareInts<Order::kGt>, CompareInts<Order::kGe>};
+constexpr Kernels kTids{CompareTids<Order::kEq>, CompareTids<Order::kNe>, CompareTids<Order::kLt>,
+                        CompareTids<Order::kLe>, CompareTids<Order::kGt>, CompareTids<Order::kGe>};
 constexpr Kernels kStrings{CompareStrings<Order::kEq>, CompareStrings<Order::kNe>,
                            CompareStrings<Order::kLt>, CompareStrings<Order::kLe>,
                            CompareStrings<Order::kGt>, CompareStrings<Order::kGe>};
@@ -105,7 +116,7 @@ void AddComparisonOperators(FunctionList* out) {
     out->push_back(Op("<>", {kXid, right}, kBool, kInts.ne, right == kXid ? "<>" : "", "="));
   }
   for (TypeId type : {kOid, kTid, kDate, kTime, kTimestamp, kTimestampTz, kMoneyType})
-    AddSix(out, type, type, kInts);
+    AddSix(out, type, type, type == kTid ? kTids : kInts);
   for (TypeId type : {kText, kChar, kName, kBytea}) AddSix(out, type, type, kStrings);
   AddSix(out, kName, kText, kStrings);
   AddSix(out, kText, kName, kStrings);

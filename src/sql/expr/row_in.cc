@@ -3,11 +3,23 @@
 #include <algorithm>
 #include <optional>
 
+#include "sql/expr/eval.h"
 #include "sql/types/compare.h"
+#include "sql/types/evaluation_scope.h"
+#include "sql/types/tid.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
+
+// Treats a printed tid as the operators do.
+int CompareFieldOfRow(const CallFrame& f, size_t i, const Datum& field) {
+  if (f.arg_type(i).id != TypeId::kTid) return Compare(f.arg_type(i).id, f.arg(i), field);
+  const int order = CompareTidsAsKnown(f.arg(i), field);
+  if (order == 0 && !NoteTidMatch(f.arg(i), field, &f.context.matched_tids))
+    AbortStatement(AmbiguousTid());
+  return order;
+}
 
 // None: NULLs leave it open. Any field that differs decides equality; the first decides an order.
 std::optional<int> CompareWithRow(const CallFrame& f, const RecordValue& row, bool orders) {
@@ -16,7 +28,7 @@ std::optional<int> CompareWithRow(const CallFrame& f, const RecordValue& row, bo
     if (f.arg(i).is_null() || row.values[i].is_null()) {
       if (orders) return std::nullopt;
       unknown = true;
-    } else if (const int order = Compare(f.arg_type(i).id, f.arg(i), row.values[i])) {
+    } else if (const int order = CompareFieldOfRow(f, i, row.values[i])) {
       return order;
     }
   }

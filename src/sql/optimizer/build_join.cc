@@ -5,10 +5,12 @@
 
 #include "sql/expr/function.h"
 #include "sql/optimizer/correlation.h"
+#include "sql/optimizer/equalities.h"
 #include "sql/optimizer/join_builder.h"
 #include "sql/optimizer/physical_builder.h"
 #include "sql/types/geometry/shape.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/tid.h"
 
 namespace steno::sql {
 namespace {
@@ -33,6 +35,20 @@ bool Belongs(const Expr& e, const std::vector<ColumnId>& columns,
   return in(columns) && !in(others);
 }
 
+// Only the operator can tell whether a printed tid equals a row's (types/tid.h). So a join finds
+// its candidates by their numbers.
+ExprPtr EqualityOfTidNumbers(const Expr& equality) {
+  static const FunctionDef kNumber{
+      .name = "steno_tid_number",
+      .params = {TypeId::kTid},
+      .result = TypeId::kInt8,
+      .kernel = [](CallFrame& f) { return Datum::Int(TidNumber(f.arg(0))); }};
+  const auto number = [](const ExprPtr& tid) {
+    return MakeFunction(&kNumber, Type{TypeId::kInt8}, {tid});
+  };
+  return MakeEquality(number(equality.args[0]), number(equality.args[1]));
+}
+
 }  // namespace
 
 PhysicalBuilder::JoinParts PhysicalBuilder::SplitKeys(JoinType type, const ExprList& conditions,
@@ -50,10 +66,11 @@ PhysicalBuilder::JoinParts PhysicalBuilder::SplitKeys(JoinType type, const ExprL
       const bool straight = Belongs(*e->args[0], left, right) && Belongs(*e->args[1], right, left);
       const bool crossed = Belongs(*e->args[1], left, right) && Belongs(*e->args[0], right, left);
       if (straight || crossed) {
-        parts.left_keys.push_back(e->args[straight ? 0 : 1]);
-        parts.right_keys.push_back(e->args[straight ? 1 : 0]);
-        parts.equalities.push_back(e);
-        continue;
+        const ExprPtr keys = e->args[0]->type.id == TypeId::kTid ? EqualityOfTidNumbers(*e) : e;
+        parts.left_keys.push_back(keys->args[straight ? 0 : 1]);
+        parts.right_keys.push_back(keys->args[straight ? 1 : 0]);
+        parts.equalities.push_back(keys);
+        if (keys == e) continue;
       }
     }
     parts.rest.push_back(e);

@@ -147,7 +147,8 @@ static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableD
   memory.DrawOn(context->memory);
   CO_ASSIGN_OR_RETURN(const bool shows_key, co_await MayShowValues(to, context));
   BulkWriter filler(
-      to, indexes, context->txn,
+      to, indexes, RowVersionFor(*to, context->eval == nullptr ? nullptr : context->eval->session),
+      context->txn,
       [to, shows_key](const IndexDescriptor& index, const Row& row) {
         return CannotCreateUnique(*to, index, row, shows_key);
       },

@@ -295,8 +295,8 @@ SqlStatus TargetTable::AddCondition(const RemoteRow& old_row, bool picks_one,
   const std::string condition = absl::StrJoin(terms, " AND ");
   statement->sql += " WHERE " + condition;
   if (!picks_one) return {};
-  // Each of several equal rows has a message of its own. A ctid alone can match other rows too: it
-  // is derived from the key, and partitions have keys of their own.
+  // Each of several equal rows has a message of its own. At cluster format 8, a ctid alone
+  // can match other rows too.
   statement->sql += fmt::format(" AND ctid = (SELECT ctid FROM {} WHERE {}{}{} LIMIT 1)",
                                 local_.by_id(), condition, preferences.empty() ? "" : " ORDER BY ",
                                 absl::StrJoin(preferences, ", "));

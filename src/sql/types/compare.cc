@@ -16,6 +16,7 @@
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
+#include "sql/types/tid.h"
 #include "sql/types/type_ops.h"
 #include "sql/types/values.h"
 
@@ -29,6 +30,12 @@ int ThreeWay(const T& a, const T& b) {
 
 int CompareInt(TypeId, const Datum& a, const Datum& b) {
   return ThreeWay(a.as_int(), b.as_int());
+}
+// Sorts and sets cannot tell whether a number without a key matches only one row.
+int CompareTid(TypeId /*type*/, const Datum& a, const Datum& b) {
+  const int order = CompareTidsAsKnown(a, b);
+  if (order == 0 && TidHasKey(a) != TidHasKey(b)) AbortStatement(AmbiguousTid());
+  return order;
 }
 int CompareBool(TypeId, const Datum& a, const Datum& b) {
   return ThreeWay(a.as_bool(), b.as_bool());
@@ -166,6 +173,7 @@ int CompareJsonb(TypeId, const Datum& a, const Datum& b) {
 
 enum class Family {
   kInt,
+  kTid,
   kBool,
   kDouble,
   kString,
@@ -187,13 +195,14 @@ Family FamilyOf(TypeId type) {
   switch (type) {
     case TypeId::kBool:
       return Family::kBool;
+    case TypeId::kTid:
+      return Family::kTid;
     case TypeId::kInt2:
     case TypeId::kInt4:
     case TypeId::kInt8:
     case TypeId::kOid:
     case TypeId::kXid:
     case TypeId::kCid:
-    case TypeId::kTid:
     case TypeId::kDate:
     case TypeId::kTime:
     case TypeId::kTimestamp:
@@ -292,6 +301,8 @@ CompareFn ComparatorFor(TypeId type) {
   switch (FamilyOf(type)) {
     case Family::kInt:
       return CompareInt;
+    case Family::kTid:
+      return CompareTid;
     case Family::kBool:
       return CompareBool;
     case Family::kDouble:
@@ -347,6 +358,8 @@ size_t Hash(TypeId type, const Datum& value) {
   switch (FamilyOf(type)) {
     case Family::kInt:
       break;
+    case Family::kTid:
+      return absl::HashOf(TidNumber(value));
     case Family::kBool:
       return absl::HashOf(value.as_bool());
     case Family::kDouble:

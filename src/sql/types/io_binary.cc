@@ -19,6 +19,7 @@
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
+#include "sql/types/tid.h"
 #include "sql/types/type_ops.h"
 #include "sql/types/values.h"
 #include "sql/types/wire_bytes.h"
@@ -211,6 +212,11 @@ SqlResult<Datum> OtherIn(Type type, std::string_view bytes) {
     case TypeId::kBool:
       value = Datum::Bool(in.Int8() != 0);
       break;
+    case TypeId::kTid: {
+      const int64_t block = static_cast<uint32_t>(in.Int32());
+      value = Datum::Int(block << 16 | static_cast<uint16_t>(in.Int16()));
+      break;
+    }
     case TypeId::kFloat4:
       value = Datum::Double(static_cast<double>(std::bit_cast<float>(in.Int32())));
       break;
@@ -367,6 +373,11 @@ void StringToWire(Type type, const Datum& value, const FormatSettings& settings,
 }  // namespace
 
 void AppendBinary(Type type, const Datum& value, const FormatSettings& settings, std::string* out) {
+  if (type.id == TypeId::kTid && !value.is_null()) {
+    AppendInt32(static_cast<int32_t>(TidNumber(value) >> 16), out);
+    AppendInt16(static_cast<int16_t>(TidNumber(value)), out);
+    return;
+  }
   switch (value.kind()) {
     case Datum::Kind::kNull:
       CHECK(false) << "the binary form of NULL";

@@ -17,6 +17,7 @@
 #include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
+#include "sql/types/tid.h"
 #include "sql/types/type_ops.h"
 
 namespace steno::sql {
@@ -339,6 +340,7 @@ SqlStatus AppendText(Type type, const Datum& value, const FormatSettings& settin
       value.as_numeric().AppendTo(out);
       return {};
     case Datum::Kind::kString:
+      if (type.id == TypeId::kTid) break;
       return StringOut(type.id, value, settings, out);
     case Datum::Kind::kInterval:
       AppendInterval(value.as_interval(), settings.interval_style, out);
@@ -358,7 +360,7 @@ SqlStatus AppendText(Type type, const Datum& value, const FormatSettings& settin
   }
   switch (type.id) {
     case TypeId::kTid:
-      *out += StrCat("(", value.as_int() >> 16, ",", value.as_int() & 0xFFFF, ")");
+      *out += StrCat("(", TidNumber(value) >> 16, ",", TidNumber(value) & 0xFFFF, ")");
       return {};
     case kMoneyType:
       *out += MoneyText(value.as_int());

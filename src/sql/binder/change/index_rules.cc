@@ -11,6 +11,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/rows/partition_tree.h"
+#include "sql/catalog/rows/row_version.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -177,7 +178,7 @@ SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table,
                                                    DescriptorId sponsor) {
   std::vector<Assignment> values;
   for (size_t i = 0; i < table.columns.size(); ++i) {
-    if (!table.columns[i].only_in_indexes()) continue;
+    if (!table.columns[i].only_in_indexes() || table.columns[i].id == kRowVersionId) continue;
     ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
     if (view != nullptr) RETURN_IF_ERROR(LoadCountedFields(*value, view));
     values.push_back({static_cast<int>(i), std::move(value)});

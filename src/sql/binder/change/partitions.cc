@@ -6,6 +6,7 @@
 #include "base/status_macros.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/rows/partition_tree.h"
+#include "sql/catalog/rows/row_version.h"
 
 namespace steno::sql {
 namespace {
@@ -93,6 +94,10 @@ class PartitionTreeMaker {
                          : column.hidden ? -1
                                          : root_->OrdinalOf(std::string_view(column.name)));
     }
+    if (const int version = root_->OrdinalOf(kRowVersionId); version >= 0) {
+      table = WithRowVersion(*table);
+      ordinals.push_back(version);
+    }
     leaves_.push_back({std::move(table), leaves_.size(), std::move(ordinals), std::move(indexes)});
   }
 
@@ -106,6 +111,11 @@ class PartitionTreeMaker {
 };
 
 }  // namespace
+
+TablePtr WithVersionIfRead(TablePtr table, const CatalogView& view) {
+  if (!view.versioned_tables().contains(table->id)) return table;
+  return WithRowVersion(*table);
+}
 
 SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view, Partitions which) {
   if (!table->is_partitioned()) return table;

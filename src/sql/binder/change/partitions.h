@@ -14,6 +14,10 @@ enum class Partitions : uint8_t {
   kNone,      // ONLY: without its partitions, and so without rows
 };
 
+// Adds the column of rows/row_version.h if the statement reads the table's xmin. WithPartitions
+// then adds it to the leaves.
+TablePtr WithVersionIfRead(TablePtr table, const CatalogView& view);
+
 // Returns the root of a PartitionTree if the table is partitioned, else the table itself.
 SqlResult<TablePtr> WithPartitions(TablePtr table, CatalogView* view,
                                    Partitions which = Partitions::kAll);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/bind_context.h"
+#include "sql/binder/change/partitions.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/stored/parse_stored.h"
@@ -246,6 +247,7 @@ class Reader {
                           "Views that do not select from a single table or view are not "
                           "automatically updatable.");
     }
+    target.table = WithVersionIfRead(target.table, catalog_);
     for (size_t i = 0; i < target.table->columns.size(); ++i) {
       const ColumnDescriptor& column = target.table->columns[i];
       if (column.hidden || column.state != ElementState::kPublic) continue;

@@ -1,5 +1,4 @@
-// System columns: tableoid, ctid, xmin, xmax, cmin and cmax. None is stored: they follow from the
-// row's own columns (expr/functions_row.cc).
+// System columns: tableoid, ctid, xmin, xmax, cmin and cmax. Only xmin is stored (ADR 39).
 #include <algorithm>
 #include <utility>
 
@@ -8,6 +7,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/rows/partition_tree.h"
+#include "sql/catalog/rows/row_version.h"
 #include "sql/catalog/table_codec.h"
 
 namespace steno::sql {
@@ -19,6 +19,21 @@ ExprPtr Node(ExprKind kind, Type type, ExprList args) {
   node->type = type;
   node->args = std::move(args);
   return node;
+}
+
+// Returns the stored xmin, or `hash` for a row without one.
+SqlResult<ExprPtr> StoredVersionOr(ExprPtr hash, const ScopeTable& table, BindContext* context) {
+  const TableDescriptor& stored = *table.stored;
+  const bool only_printed = context->log != nullptr || context->mode.prints();
+  if (only_printed || context->view == nullptr || !HasRowVersions(stored)) return hash;
+  if (const int ordinal = stored.OrdinalOf(kRowVersionId); ordinal >= 0) {
+    return Node(ExprKind::kCoalesce, Type{TypeId::kXid},
+                {context->columns.Ref(table.first + ordinal), std::move(hash)});
+  }
+  CatalogView* const view = context->view->ViewOf(stored);
+  view->AddVersionedTable(stored.id);
+  if (view->has_needs()) return NeedsLoading();
+  return Unsupported("xmin in this place is", hash->position);
 }
 
 }  // namespace
@@ -82,6 +97,9 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
     ExprList args = {number ? fields[0]
                             : Node(ExprKind::kRow, Type{TypeId::kRecord}, std::move(fields))};
     ASSIGN_OR_RETURN(value, MakeCall(key ? "steno_ctid" : "steno_xmin", std::move(args), position));
+    if (!key) {
+      ASSIGN_OR_RETURN(value, StoredVersionOr(value, table, &context_));
+    }
   }
   // What an outer join has no row of has none of them either.
   if (table.nullable && table.present >= 0) {

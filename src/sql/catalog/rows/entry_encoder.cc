@@ -84,7 +84,8 @@ bool EntryEncoder::EncodeKey(std::span<const Datum> row, std::string* key) const
   return decides;
 }
 
-void EntryEncoder::EncodeValue(std::span<const Datum> row, std::string* value) const {
+void EntryEncoder::EncodeValue(std::span<const Datum> row, std::string* value,
+                               RowVersion version) const {
   value->clear();
   ValueEncoder encoder(std::move(*value));
   for (const Held& column : held_) {
@@ -99,6 +100,8 @@ void EntryEncoder::EncodeValue(std::span<const Datum> row, std::string* value) c
       encoder.Add(column.id, datum);
     }
   }
+  if (version != RowVersion::kNone)
+    encoder.Add(kRowVersionId, Datum::Int(static_cast<int64_t>(version)));
   *value = encoder.Take();
 }
 

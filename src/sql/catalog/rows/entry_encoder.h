@@ -11,6 +11,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/rows/row_version.h"
 #include "sql/types/datum.h"
 
 namespace steno::sql {
@@ -23,7 +24,8 @@ class EntryEncoder {
   // Both replace what their string holds, and use its memory. The first is true if the key alone
   // decides uniqueness: never for the table's rows themselves.
   bool EncodeKey(std::span<const Datum> row, std::string* key) const;
-  void EncodeValue(std::span<const Datum> row, std::string* value) const;
+  void EncodeValue(std::span<const Datum> row, std::string* value,
+                   RowVersion version = RowVersion::kNone) const;
 
  private:
   struct Part {

@@ -16,7 +16,8 @@ constexpr size_t kBatch = kBatchRows;
 
 // As RowOrder::PrefixOf, ascending, for what is not NULL.
 uint64_t PrefixOfValue(TypeId type, const Datum& value) {
-  if (value.kind() == Datum::Kind::kInt) {
+  // Only some values of tid are integers.
+  if (value.kind() == Datum::Kind::kInt && type != TypeId::kTid) {
     return static_cast<uint64_t>(value.as_int()) ^ (uint64_t{1} << 63);
   }
   if (type != TypeId::kText && type != TypeId::kVarchar && type != TypeId::kBpchar) return 0;
@@ -36,7 +37,8 @@ uint64_t PrefixOfValue(TypeId type, const Datum& value) {
 
 // The same in half the bits.
 uint64_t ShortPrefixOfValue(TypeId type, const Datum& value) {
-  if (value.kind() != Datum::Kind::kInt) return PrefixOfValue(type, value) >> 32;
+  if (value.kind() != Datum::Kind::kInt || type == TypeId::kTid)
+    return PrefixOfValue(type, value) >> 32;
   const int64_t number = std::clamp<int64_t>(value.as_int(), INT32_MIN, INT32_MAX);
   return static_cast<uint64_t>(number - INT32_MIN);
 }

@@ -72,6 +72,8 @@ class SessionTape final : public FunctionHost {
   std::vector<std::string> search_path() const override {
     return Read(&search_paths_, session_.search_path());
   }
+  ClusterFormat cluster_format() const override { return session_.cluster_format(); }
+  uint64_t commit_count() const override { return session_.commit_count(); }
   int32_t process_id() const override { return session_.process_id(); }
   int64_t transaction_time() const override { return session_.transaction_time(); }
   int64_t statement_time() const override { return session_.statement_time(); }

@@ -17,6 +17,8 @@ namespace steno::sql {
 namespace {
 
 constexpr uint8_t kUpdateProgramVersion = 1;
+// A RowVersion follows this first byte. It needs cluster format 9.
+constexpr uint8_t kUpdateProgramWithRowVersion = 2;
 // Far below the limits of rows and keys, which only the gateway checks.
 constexpr size_t kForwardedRowBytesMax = 64 << 10;
 
@@ -26,6 +28,7 @@ struct UpdateProgram {
   ExprList filters;  // of the old row; each must be true
   std::vector<Assignment> assignments;
   ExprList conditions;  // of the new row; each must be true
+  RowVersion row_version = RowVersion::kNone;
 };
 
 // Whether an index or a key constraint depends on the column.
@@ -79,7 +82,11 @@ std::vector<Type> ColumnTypesOf(const TableDescriptor& table) {
 std::optional<UpdateProgram> DecodeUpdateProgram(std::string_view bytes) {
   ByteReader in(bytes);
   uint8_t version = 0;
-  if (!in.U8(&version) || version != kUpdateProgramVersion) return std::nullopt;
+  uint32_t row_version = 0;
+  const bool is_known =
+      in.U8(&version) && (version == kUpdateProgramVersion ||
+                          (version == kUpdateProgramWithRowVersion && in.U32(&row_version)));
+  if (!is_known) return std::nullopt;
   const std::shared_ptr<TableDescriptor> table = DecodeLayout(&in);
   if (table == nullptr) return std::nullopt;
   for (ColumnDescriptor& column : table->columns) {
@@ -94,7 +101,7 @@ std::optional<UpdateProgram> DecodeUpdateProgram(std::string_view bytes) {
     a->ordinal = static_cast<int>(ordinal);
     return expr(&a->value);
   };
-  UpdateProgram program{.table = table};
+  UpdateProgram program{.table = table, .row_version = RowVersion{row_version}};
   const bool read = DecodeList(&in, &program.filters, expr) &&
                     DecodeList(&in, &program.assignments, assignment) &&
                     DecodeList(&in, &program.conditions, expr) && in.empty();
@@ -129,7 +136,7 @@ std::optional<std::string> NewValueOf(const UpdateProgram& program, kv::KeyView 
     if (table.columns[i].not_null && row[i].is_null()) return std::nullopt;
   }
   if (!AreAllTrue(program.conditions, row, eval)) return std::nullopt;
-  std::string changed = PrimaryValueOf(table, row);
+  std::string changed = PrimaryValueOf(table, row, program.row_version);
   return changed.size() <= kForwardedRowBytesMax ? std::optional(std::move(changed)) : std::nullopt;
 }
 
@@ -173,7 +180,9 @@ std::optional<std::string> EncodeUpdateProgram(const UpdateNode& update, const S
     is_portable = portable != nullptr;
     if (is_portable) EncodeExpr(*portable, &out);
   };
-  out.U8(kUpdateProgramVersion);
+  const RowVersion row_version = RowVersionFor(table, eval->session);
+  out.U8(row_version == RowVersion::kNone ? kUpdateProgramVersion : kUpdateProgramWithRowVersion);
+  if (row_version != RowVersion::kNone) out.U32(static_cast<uint32_t>(row_version));
   EncodeLayout(table, table.primary(), &out);
   for (const ColumnDescriptor& column : table.columns) {
     out.U8(column.not_null ? 1 : 0);

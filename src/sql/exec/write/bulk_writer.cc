@@ -28,9 +28,10 @@ int64_t ChunksBytesMax(size_t indexes) {
 }  // namespace
 
 BulkWriter::BulkWriter(const TableDescriptor* table,
-                       const std::vector<const IndexDescriptor*>& indexes, kv::Txn* txn,
-                       Duplicate duplicate, MemoryAccount* memory)
+                       const std::vector<const IndexDescriptor*>& indexes, RowVersion version,
+                       kv::Txn* txn, Duplicate duplicate, MemoryAccount* memory)
     : table_(table),
+      version_(version),
       txn_(txn),
       duplicate_(std::move(duplicate)),
       bytes_max_(ChunksBytesMax(indexes.size())),
@@ -73,8 +74,14 @@ SqlStatus BulkWriter::Add(std::span<const Datum> row) {
       }
     } else {
       index.encoder.EncodeKey(row, &key_);
-      index.encoder.EncodeValue(row, &value_);
-      RETURN_IF_ERROR(CheckEntrySize(*index.descriptor, key_, value_));
+      const RowVersion version = index.descriptor->primary ? version_ : RowVersion::kNone;
+      index.encoder.EncodeValue(row, &value_, version);
+      // As for other writes, the limit of a row leaves out its version.
+      if (version != RowVersion::kNone && value_.size() > kRowBytesMax) {
+        RETURN_IF_ERROR(CheckEntrySize(*index.descriptor, key_, PrimaryValueOf(*table_, row)));
+      } else {
+        RETURN_IF_ERROR(CheckEntrySize(*index.descriptor, key_, value_));
+      }
       index.entries.Add(key_, value_);
     }
     bytes_ += index.entries.bytes() - before;

@@ -38,7 +38,7 @@ class BulkWriter {
 
   // Everything outlives it.
   BulkWriter(const TableDescriptor* table, const std::vector<const IndexDescriptor*>& indexes,
-             kv::Txn* txn, Duplicate duplicate, MemoryAccount* memory);
+             RowVersion version, kv::Txn* txn, Duplicate duplicate, MemoryAccount* memory);
   BulkWriter(const BulkWriter&) = delete;
   ~BulkWriter();
 
@@ -66,6 +66,7 @@ class BulkWriter {
   SqlError DuplicateOf(const Index& index, const kv::SortedRows& entries, kv::KeyView key) const;
 
   const TableDescriptor* const table_;
+  const RowVersion version_;
   kv::Txn* const txn_;
   const Duplicate duplicate_;
   std::vector<Index> indexes_;

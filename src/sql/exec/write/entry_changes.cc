@@ -5,7 +5,7 @@
 namespace steno::sql {
 
 EntryChanges EntryChangesOf(const TableDescriptor& table, std::span<const Row> old_rows,
-                            std::span<const Row> new_rows) {
+                            std::span<const Row> new_rows, RowVersion version) {
   EntryChanges changes;
   auto& [removed, open, puts, unique_keys_change] = changes;
   for (size_t i = 0; i < new_rows.size(); ++i) {
@@ -13,7 +13,7 @@ EntryChanges EntryChangesOf(const TableDescriptor& table, std::span<const Row> o
     kv::Key new_key = PrimaryKeyOf(table, new_rows[i]);
     bool key_changed = old_key != new_key;
     if (key_changed) removed.push_back(std::move(old_key));
-    puts.emplace_back(std::move(new_key), PrimaryValueOf(table, new_rows[i]));
+    puts.emplace_back(std::move(new_key), PrimaryValueOf(table, new_rows[i], version));
     for (const IndexDescriptor& index : table.indexes) {
       if (index.inverted) ReplaceInverted(table, index, old_rows[i], new_rows[i], &removed, &puts);
       if (index.primary || index.inverted) continue;

@@ -36,6 +36,6 @@ struct EntryChanges {
 
 // `new_rows[i]` replaces `old_rows[i]`.
 EntryChanges EntryChangesOf(const TableDescriptor& table, std::span<const Row> old_rows,
-                            std::span<const Row> new_rows);
+                            std::span<const Row> new_rows, RowVersion version);
 
 }  // namespace steno::sql

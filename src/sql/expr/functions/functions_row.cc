@@ -1,8 +1,7 @@
 // What a row's system columns say: where it is, and which version of it this is.
 //
-// ctid is made of the primary key, so that it is as long the row's as the key is; xmin of all
-// values, so that it changes with them. Both are the same on all nodes. The operators *= and so on
-// tell versions of a row apart, too.
+// ctid is made of the primary key (types/tid.h). A row without a stored xmin has a hash of its
+// values instead (catalog/rows/row_version.h). The operators *= and so on compare versions too.
 #include <algorithm>
 #include <functional>
 #include <string>
@@ -11,6 +10,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/tid.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -21,34 +21,49 @@ using enum TypeId;
 // A block's number in 32 bits, a place in it in 16.
 constexpr uint64_t kTidMask = 0xFFFF'FFFF'FFFF;
 
-// FNV-1a, over the values as tables keep them.
-uint64_t HashOfRow(const Datum& row) {
+// The values as tables keep them.
+std::string BytesOfRow(const Datum& row) {
   const RecordValue& record = row.as_record();
   ValueEncoder encoder;
   for (size_t i = 0; i < record.values.size(); ++i) {
     encoder.Add(static_cast<uint32_t>(i + 1), record.values[i]);
   }
+  return encoder.Take();
+}
+
+// FNV-1a.
+uint64_t HashOfRow(std::string_view bytes) {
   uint64_t hash = 0xCBF2'9CE4'8422'2325;
-  for (const char c : encoder.Take()) {
-    hash = (hash ^ static_cast<uint8_t>(c)) * 0x100'0000'01B3;
-  }
+  for (const char c : bytes) hash = (hash ^ static_cast<uint8_t>(c)) * 0x100'0000'01B3;
   return hash ^ hash >> 29;
 }
 
-// The bits that do not fit often number a shard or a tenant. Multiples of the golden ratio put
-// their runs of keys over a billion apart.
+// A tid may be stored, and release 0.5 cannot read one with a key.
+bool TidsHaveKeys(const CallFrame& f) {
+  const FunctionHost* const session = f.context.session;
+  return session == nullptr || session->cluster_format() >= ClusterFormat::kNinth;
+}
+
+// The lower half of the numbers are keys themselves. The bits that do not fit often number a shard
+// or a tenant, and multiples of the golden ratio put their runs of keys over a billion apart.
 Datum TidOfNumber(CallFrame& f) {
   constexpr uint64_t kGoldenStep = 0x9E37'79B9'7F4B;
+  constexpr uint64_t kUpperHalf = uint64_t{1} << 47;
   const auto key = static_cast<uint64_t>(f.arg(0).as_int());
-  return Datum::Int(static_cast<int64_t>((key + (key >> 48) * kGoldenStep) & kTidMask));
+  const uint64_t number = (key + (key >> 48) * kGoldenStep) & kTidMask;
+  if (key < kUpperHalf || !TidsHaveKeys(f)) return Datum::Int(static_cast<int64_t>(number));
+  return TidWithKey(number | kUpperHalf, std::to_string(key));
 }
 Datum TidOfRow(CallFrame& f) {
-  return Datum::Int(static_cast<int64_t>(HashOfRow(f.arg(0)) & kTidMask));
+  const std::string key = BytesOfRow(f.arg(0));
+  const uint64_t number = HashOfRow(key) & kTidMask;
+  return TidsHaveKeys(f) ? TidWithKey(number, key) : Datum::Int(static_cast<int64_t>(number));
 }
 // The first numbers mean something else.
 Datum XidOfRow(CallFrame& f) {
   constexpr uint64_t kFirst = 3;
-  return Datum::Int(static_cast<int64_t>(HashOfRow(f.arg(0)) % (UINT32_MAX - kFirst) + kFirst));
+  const uint64_t hash = HashOfRow(BytesOfRow(f.arg(0)));
+  return Datum::Int(static_cast<int64_t>(hash % (UINT32_MAX - kFirst) + kFirst));
 }
 
 // A number that the transaction has for itself, as far as anybody can tell.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/expr/function_host.h"
+#include "sql/services/cluster_format.h"
 #include "sql/session/plans/portals.h"
 #include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/state/session_state.h"
@@ -32,6 +33,10 @@ class SessionHost final : public FunctionHost {
     return state_.identity().NameOf(state_.settings().session_user().id);
   }
   std::vector<std::string> search_path() const override;
+  ClusterFormat cluster_format() const override {
+    return KnownFormat(state_.services().cluster_settings);
+  }
+  uint64_t commit_count() const override { return state_.txn().ended().commits; }
   int32_t process_id() const override { return state_.options().process_id; }
   int64_t transaction_time() const override { return state_.txn().start_micros(); }
   int64_t statement_time() const override { return state_.statement_micros(); }

@@ -498,9 +498,11 @@ class BetweenBackups(Context):
     name = "backup"
     # They would keep the comparison from connecting or reading, or collect the history that it needs.
     # A copy of a table has another tableoid, and that of a materialized view repeats its writes.
+    # As after a dump, its generated columns follow a function's new definition.
     conflicts = _any_of(r"\bALTER (SYSTEM|DATABASE|(ROLE|USER) (root|ALL|CURRENT_USER))\b",
                         r"\bSUBSCRIPTION\b", r"\bGENERATED ALWAYS AS \(.*\btableoid\b",
-                        r"\bAS 'INSERT\b[\s\S]*\bCREATE MATERIALIZED VIEW\b")
+                        r"\bAS 'INSERT\b[\s\S]*\bCREATE MATERIALIZED VIEW\b",
+                        r"\bGENERATED ALWAYS AS \((?P<called>\w+)\([\s\S]*\bREPLACE FUNCTION (?P=called)\(")
 
     def __init__(self) -> None:
         self._point: logic_backups.RestorePoint | None = None

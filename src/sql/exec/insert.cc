@@ -406,7 +406,8 @@ class InsertCursor : public Cursor {
         ASSIGN_OR_RETURN(changed[static_cast<size_t>(assignment.ordinal)],
                          EvaluateOn(*assignment.value, both, *context_->eval));
       }
-      return writer_.Compute(&changed);
+      const std::vector<int> assigned = OrdinalsOf(node_.on_conflict.assignments);
+      return writer_.Compute(&changed, &assigned);
     };
     SqlStatus computed = co_await ComputeAwaited(context_, awaited_, 1, std::move(compute));
     CO_RETURN_IF_ERROR(computed);

@@ -55,12 +55,15 @@ class RowWriter {
   void LeaveInsertsUnlogged() { logs_inserts_ = false; }
 
   // Fills in the columns that follow from the others. REQUIRED of each row before it is written.
-  SqlStatus Compute(Row* row) const;
+  // An update passes the ordinals that it has assigned. Stored generated columns then keep their
+  // values unless they follow from these.
+  SqlStatus Compute(Row* row, const std::vector<int>* assigned = nullptr) const;
   SqlStatus Compute(std::vector<Row>* rows) const;
   // Whether the table's rules call functions that users made, which only coroutines can wait for:
   // then this one computes, or who evaluates Compute with what it awaits.
   bool calls() const { return calls_; }
-  Task<SqlStatus> ComputeWithCalls(std::vector<Row>* rows) const;
+  Task<SqlStatus> ComputeWithCalls(std::vector<Row>* rows,
+                                   const std::vector<int>* assigned = nullptr) const;
 
   // Whether the table is partitioned, and is itself a partition that cannot have the row. Writing
   // it will fail, and no trigger of a leaf may see it before.

@@ -7,20 +7,23 @@
 
 #include "sql/exec/operators.h"
 #include "sql/exec/row_writer.h"
+#include "sql/exec/write/row_triggers.h"
 #include "sql/expr/wide_values.h"
 
 namespace steno::sql {
 
 class AssignedRows {
  public:
-  // Each of `inputs` begins with the old row. They outlive it.
-  explicit AssignedRows(std::span<const Row> inputs) : inputs_(inputs) {}
+  // Each of `inputs` begins with the old row. They outlive it. `inserts`: there is no old row.
+  explicit AssignedRows(std::span<const Row> inputs, bool inserts = false)
+      : inputs_(inputs), inserts_(inserts) {}
 
   // Replaces rows() by those for the first inputs. A repeated call (HostCallTape) takes the same
   // inputs, so that it makes the same calls.
   SqlStatus Compute(const std::vector<Assignment>& assignments, const RowWriter& writer,
                     EvalContext& eval) {
     const auto width = std::ssize(writer.table().columns);
+    const std::vector<int> assigned = OrdinalsOf(assignments);
     rows_.clear();
     int64_t bytes = 0;
     for (const Row& input : inputs_) {
@@ -31,7 +34,7 @@ class AssignedRows {
         ASSIGN_OR_RETURN(row[static_cast<size_t>(assignment.ordinal)],
                          EvaluateOn(*assignment.value, input, eval));
       }
-      RETURN_IF_ERROR(writer.Compute(&row));
+      RETURN_IF_ERROR(writer.Compute(&row, inserts_ ? nullptr : &assigned));
     }
     inputs_ = inputs_.first(rows_.size());
     is_cut_ = true;
@@ -41,6 +44,7 @@ class AssignedRows {
 
  private:
   std::span<const Row> inputs_;
+  const bool inserts_;
   bool is_cut_ = false;
   std::vector<Row> rows_;
 };

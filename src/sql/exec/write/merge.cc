@@ -230,7 +230,7 @@ class MergeCursor : public Cursor {
     if (when.action == Action::kDelete)
       co_return co_await FireAndKeep(number, rows, std::vector<Row>());
     for (std::span<Row> rest = rows; !rest.empty();) {
-      AssignedRows assigned(rest);
+      AssignedRows assigned(rest, when.action == Action::kInsert);
       std::function<SqlStatus()> compute = [&] {
         return assigned.Compute(when.values, writer_, *context_->eval);
       };

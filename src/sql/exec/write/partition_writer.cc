@@ -74,12 +74,18 @@ void PartitionWriter::ReadOwnRows() {
   for (const auto& [leaf, writer] : writers_) writer->ReadOwnRows();
 }
 
-SqlStatus PartitionWriter::Compute(Row* row) {
+SqlStatus PartitionWriter::Compute(Row* row, const std::vector<int>* assigned) {
+  const PartitionTree::Leaf* const from = assigned == nullptr ? nullptr : tree_.LeafNamedBy(*row);
   const SqlResult<const PartitionTree::Leaf*> leaf = tree_.Route(*row, *context_.eval);
   (*row)[tree_.tableoid()] = leaf.has_value() ? Datum::Int((*leaf)->table->id) : Datum::Null();
   if (!leaf.has_value() || rules_.leaves[(*leaf)->number].computed.empty()) return {};
   Row own = (*leaf)->FromRoot(*row);
-  RETURN_IF_ERROR(WriterOf((*leaf)->number).Compute(&own));
+  const bool stays = assigned != nullptr && from == *leaf;
+  std::vector<int> own_assigned;
+  if (stays) {
+    for (const int ordinal : *assigned) own_assigned.push_back(from->OrdinalOf(ordinal));
+  }
+  RETURN_IF_ERROR(WriterOf((*leaf)->number).Compute(&own, stays ? &own_assigned : nullptr));
   (*leaf)->ToRoot(own, row);
   return {};
 }
@@ -108,7 +114,9 @@ Task<SqlStatus> PartitionWriter::Complete(size_t leaf, std::vector<Row>* rows) {
     row[key] = Datum::Int(context_.eval->session->NextRowId());
   }
   if (rules_.leaves[leaf].indexed.empty()) co_return SqlStatus();
-  co_return co_await WriterOf(leaf).ComputeWithCalls(rows);
+  // Compute has filled in the generated columns.
+  const std::vector<int> unassigned;
+  co_return co_await WriterOf(leaf).ComputeWithCalls(rows, &unassigned);
 }
 
 Task<SqlResult<PartitionWriter::Shares>> PartitionWriter::SharesOf(std::span<const Row> rows) {

@@ -34,7 +34,8 @@ class PartitionWriter {
   void OpenAllLeaves();
   void ReadOwnRows();
   // Also names the row's partition in it. That there is none is an error only once it is written.
-  SqlStatus Compute(Row* row);
+  // `assigned` as in RowWriter::Compute. A row that moves has all its columns computed.
+  SqlStatus Compute(Row* row, const std::vector<int>* assigned);
   SqlStatus CheckHasPartition(const Row& row) const;
 
   // `may_assume_unique`: see RowWriter::AssumeUnique.

@@ -58,6 +58,11 @@ bool NamesAnObject(const ColumnDescriptor& column, const std::vector<Relation>& 
   });
 }
 
+// The copy has another OID. A literal with the same text counts too, which only refuses more.
+bool IsGeneratedFromTableOid(const ColumnDescriptor& column) {
+  return column.computed && column.default_expr.bytes().find("tableoid") != std::string::npos;
+}
+
 class DatabaseCopy {
  public:
   DatabaseCopy(const CatalogSnapshot* catalog, DescriptorId source, kv::TablespaceId tablespace,
@@ -209,6 +214,12 @@ class DatabaseCopy {
         column != table->columns.end()) {
       co_return Unsupported(fmt::format("copying column \"{}\" of table \"{}\", of type {},",
                                         column->name, table->name, FormatType(column->type)));
+    }
+    if (const auto column = std::ranges::find_if(table->columns, IsGeneratedFromTableOid);
+        column != table->columns.end()) {
+      co_return Unsupported(
+          fmt::format("copying column \"{}\" of table \"{}\", which is generated from tableoid,",
+                      column->name, table->name));
     }
     const bool has_types = std::ranges::any_of(table->columns, [](const ColumnDescriptor& column) {
       return IsOwnType(column.type.id) && !IsEnum(column.type.id);

@@ -505,7 +505,9 @@ Task<SqlStatus> ReferenceKeeper::ChangeChildren(const ForeignKey* key, char acti
     CO_ASSIGN_OR_RETURN(const bool wanted,
                         co_await triggers->Before(&child, changed.data(), &pending));
     if (!wanted) continue;
-    status = co_await writer.ComputeWithCalls(&changed);
+    const std::vector<int>* const assigned =
+        triggers->fires_before() ? nullptr : &key->child_ordinals;
+    status = co_await writer.ComputeWithCalls(&changed, assigned);
     CO_RETURN_IF_ERROR(status);
     CO_RETURN_IF_ERROR(triggers->Note(&child, changed.data()));
     CO_RETURN_IF_ERROR(early->AddChild(*key, child, changed[0]));

@@ -29,7 +29,6 @@ class DefinitionsTest(Psycopg3Test):
 
     @steno_only
     def test_warnings_of_unprotected_data(self) -> None:
-        keys_off = """CREATE TABLE p (a int PRIMARY KEY REFERENCES p); ALTER TABLE p DISABLE TRIGGER ALL;"""
         emptied = "CREATE TEMP TABLE p (a int PRIMARY KEY) ON COMMIT DELETE ROWS;"
         collated = """CREATE COLLATION k (provider = icu, locale = 'en-u-kn');
                       CREATE DOMAIN d text COLLATE k;"""
@@ -40,8 +39,6 @@ class DefinitionsTest(Psycopg3Test):
                 aliased + "ALTER TABLE p DROP y": None,
                 aliased + "ALTER TABLE c DROP i; ALTER TABLE p DROP x":
                 "column aliases in policy k on table p may now name other columns",
-                keys_off + "CREATE TABLE c (a int REFERENCES p)":
-                'foreign key "c_a_fkey" is not enforced for changes to "p"',
                 emptied + "CREATE TEMP TABLE c (a int REFERENCES p) ON COMMIT DELETE ROWS": None,
                 "CREATE TEMP SEQUENCE s; CREATE TABLE c (a int DEFAULT nextval('s')); TRUNCATE c":
                 "table c depends on a temporary object",

@@ -1,5 +1,4 @@
-// SQL shows and sets TableDescriptor::enforces_foreign_keys as an option of the table, so that a
-// dump keeps it.
+// SQL shows and sets TableDescriptor::enforces_foreign_keys as an option of the table.
 #pragma once
 
 #include <string>

@@ -10,6 +10,7 @@
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
+#include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/table_options.h"
 #include "sql/types/errors.h"
@@ -195,12 +196,7 @@ SqlStatus Switch(const ast::TriggerStatement& statement, Relation relation, bool
   }
   if (!found) return Missing(statement.name, relation);
   const TablePtr table = AsTable(relation);
-  const bool references =
-      table != nullptr &&
-      (!table->referencing_tables.empty() ||
-       std::ranges::any_of(table->constraints, [](const ConstraintDescriptor& c) {
-         return c.kind == ConstraintDescriptor::Kind::kForeignKey;
-       }));
+  const bool references = table != nullptr && TakesPartInForeignKey(*table);
   if (table != nullptr && statement.name.empty() && !statement.only_user) {
     if (state == 'D' && references && !superuser) {
       context->notice("WARNING", ForeignKeysStayOn());

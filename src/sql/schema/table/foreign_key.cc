@@ -222,14 +222,20 @@ SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& 
   return {};
 }
 
-static void WarnIfKeysAreOff(const KeyConstraint& key, const TableDescriptor& table,
-                             const SchemaContext& context) {
-  if (table.enforces_foreign_keys) return;
-  context.notice(
-      "WARNING",
-      errors::Make("01000", fmt::format("foreign key \"{}\" is not enforced for changes to \"{}\"",
-                                        key.name, table.name))
-          .WithHint("Run ALTER TABLE ... ENABLE TRIGGER ALL on that table."));
+bool TakesPartInForeignKey(const TableDescriptor& table) {
+  return !table.referencing_tables.empty() ||
+         std::ranges::count(table.constraints, KeyConstraint::Kind::kForeignKey,
+                            &KeyConstraint::kind) > 0;
+}
+
+// A new key has to be enforced, and a table has one switch for all its keys.
+static SqlStatus EnforceNewKey(TableDescriptor* table) {
+  if (!TakesPartInForeignKey(*table)) table->enforces_foreign_keys = true;
+  if (table->enforces_foreign_keys) return {};
+  return errors::FeatureNotSupported(
+             fmt::format("cannot add a foreign key while those of \"{}\" are disabled",
+                         table->name))
+      .WithHint("Run ALTER TABLE ... ENABLE TRIGGER ALL on that table first.");
 }
 
 Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Names columns,
@@ -275,8 +281,8 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
   made.validated = !constraint->attributes.not_valid;
   CO_ASSIGN_OR_RETURN(made.oid, co_await AllocateDescriptorIds(context->db, 1));
   const bool own = parent.id == table->id;
-  WarnIfKeysAreOff(made, *table, *context);
-  if (!own) WarnIfKeysAreOff(made, parent, *context);
+  CO_RETURN_IF_ERROR(EnforceNewKey(table));
+  if (!own) CO_RETURN_IF_ERROR(EnforceNewKey(&parent));
   if (AddReferencingTable(table->id, own ? table : &parent) && !own) {
     PutTable(std::move(parent), context);
   }

@@ -13,6 +13,9 @@
 
 namespace steno::sql {
 
+// Whether the table has a foreign key, or one references it.
+bool TakesPartInForeignKey(const TableDescriptor& table);
+
 // Adds the constraint to *table, checking nothing of its rows. `columns` are the table's own.
 // 42P01, 42703, 42830, 42804. Gives the place in table->constraints. *table has its id.
 Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Names columns,

@@ -7,6 +7,7 @@
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/num_replicas.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/table/foreign_key.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -71,6 +72,8 @@ Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDe
     CO_RETURN_IF_ERROR(CheckTableOption(option.name, option.text));
     ResetTableOption(option.name, table);
     if (std::pair(option.name, option.text) == ForeignKeysOffOption()) {
+      // As DISABLE TRIGGER ALL, it concerns only the keys that exist. A dump adds them later.
+      if (!TakesPartInForeignKey(*table)) continue;
       CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
       table->enforces_foreign_keys = !roles->IsSuperuser(context->scope.user);
       if (table->enforces_foreign_keys) context->notice("WARNING", ForeignKeysStayOn());

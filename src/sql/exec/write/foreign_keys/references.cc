@@ -79,10 +79,12 @@ TypeId TypeAt(const TableDescriptor& table, int ordinal) {
   return table.columns[static_cast<size_t>(ordinal)].type.id;
 }
 
-// Whether an integer column references a numeric one, so that a cascade may round the new key.
+// Whether a cascade may round or cut the new key, to the type or precision of the child's column.
 bool MayRound(const ForeignKey& key) {
   return !std::ranges::equal(key.child_ordinals, key.parent_ordinals, [&](int child, int parent) {
-    return IsInteger(TypeAt(*key.child, child)) == IsInteger(TypeAt(*key.parent, parent));
+    const Type to = key.child->columns[static_cast<size_t>(child)].type;
+    const Type from = key.parent->columns[static_cast<size_t>(parent)].type;
+    return to == from || (IsInteger(to.id) && IsInteger(from.id));
   });
 }
 

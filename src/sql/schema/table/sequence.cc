@@ -237,10 +237,7 @@ bool NeedsPrivateValue(const SequenceDescriptor& before, const SequenceDescripto
   const bool goes_back =
       (before.increment > 0) != (after.increment > 0) || (after.cycle && !before.cycle);
   const bool commits_now = context.alone && context.last && !context.in_routine;
-  if (!goes_back || commits_now) return false;
-  if (IsTemporary(after.id)) return true;
-  // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
-  return !context.in_savepoint || context.isolation != kv::Isolation::kSerializable;
+  return goes_back && !commits_now;
 }
 
 }  // namespace
@@ -294,6 +291,12 @@ Task<SqlStatus> ChangeSequence(const Options* options, SequenceDescriptor* seque
   // After the read of its value, which would wait for the move's lock.
   if (!options->restart && NeedsPrivateValue(before, *sequence, *context)) {
     if (IsTemporary(sequence->id)) co_return co_await PutWithTemporaryCopy(sequence, context);
+    // ROLLBACK TO keeps the copy's read of the old key, which the next nextval() would invalidate.
+    if (context->in_savepoint && context->isolation == kv::Isolation::kSerializable) {
+      co_return errors::FeatureNotSupported(
+          "cannot reverse a sequence or add CYCLE after a savepoint at SERIALIZABLE")
+          .WithHint("Alter the sequence before the savepoint, or add RESTART.");
+    }
     CO_ASSIGN_OR_RETURN(const IssuedValue issued, co_await ReadIssuedValue(&before, context));
     CO_RETURN_IF_ERROR(co_await CopySequenceValue(tablespace, issued, sequence, context));
   } else {

@@ -711,6 +711,7 @@ Task<SqlStatus> RowWriter::Finish() {
   if (partitions_ != nullptr) finished = co_await partitions_->Finish();
   if (finished.has_value() && !own_references_.idle()) finished = co_await own_references_.Finish();
   if (finished.has_value() && !exclusions_.idle()) finished = co_await exclusions_.Finish();
+  if (written_.inserted + written_.updated + written_.deleted > 0) registration_.NoteWritten();
   registration_.Close();
   if (!finished.has_value() || context_->host == nullptr || table_->is_view) co_return finished;
   context_->host->NoteWritten(table_, written_);

@@ -9,6 +9,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/write/bulk_writer.h"
+#include "sql/exec/write/open_writers.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"
@@ -58,6 +59,14 @@ Task<SqlStatus> RunWithoutNestedDdl(const TableDescriptor* table, Task<SqlStatus
       sqlstate::kObjectInUse,
       fmt::format("a function cannot alter \"{}\" while its rows are being rewritten or checked",
                   table->name));
+}
+
+SqlError WrittenDuringRewrite(const TableDescriptor& table) {
+  return errors::Make(
+      sqlstate::kObjectInUse,
+      fmt::format(
+          "a function cannot change rows of \"{}\" while they are being rewritten or indexed",
+          table.name));
 }
 
 bool IndexesCallRoutines(const TableDescriptor& table) {
@@ -154,6 +163,8 @@ static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableD
       },
       &memory);
   IndexExpressions expressions(to, context);
+  // Functions would write to the old indexes alone, which a rewrite discards.
+  const OpenWriters::Watch writes(context->writers, from->id);
   // Where functions are called, no more than a row is done again.
   const size_t step = calls ? 1 : kRowsTogether;
   const bool waits = calls || IndexesCallRoutines(*to);
@@ -184,6 +195,7 @@ static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableD
                                          std::move(compute), calls ? context->routines : nullptr);
       CO_RETURN_IF_ERROR(computed);
       CO_RETURN_IF_ERROR(co_await ComputeAndFill(mapped, &expressions, waits, &filler));
+      if (writes.saw_write()) co_return WrittenDuringRewrite(*from);
     }
   }
   co_return co_await filler.Finish();

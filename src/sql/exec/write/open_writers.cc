@@ -36,6 +36,19 @@ void OpenWriters::Writer::NoteChange(const TableDescriptor& table, std::span<con
   }
 }
 
+void OpenWriters::Writer::NoteWritten() {
+  if (all_ == nullptr) return;
+  for (Watch* const watch : all_->watches_) watch->saw_write_ |= watch->table_ == table_;
+}
+
+OpenWriters::Watch::Watch(OpenWriters* all, DescriptorId table) : all_(all), table_(table) {
+  if (all_ != nullptr) all_->watches_.push_back(this);
+}
+
+OpenWriters::Watch::~Watch() {
+  if (all_ != nullptr) std::erase(all_->watches_, this);
+}
+
 OpenWriters::Buffer::Buffer(OpenWriters* all, Step flush)
     : all_(all), flush_(std::move(flush)), level_(all == nullptr ? 0 : all->level_) {
   if (all_ != nullptr) all_->buffers_.push_back(this);

@@ -42,6 +42,8 @@ class OpenWriters {
     // the open cursors where their rows go. `new_rows` is empty if the rows are deleted.
     void NoteChange(const TableDescriptor& table, std::span<const Row> old_rows,
                     std::span<const Row> new_rows);
+    // Tells each Watch of the table that rows were written.
+    void NoteWritten();
     // Returns whether another writer has updated or deleted rows of the table meanwhile.
     bool disturbed() const { return disturbed_; }
 
@@ -53,6 +55,22 @@ class OpenWriters {
     const Step publish_;
     uint64_t serial_ = 0;
     bool disturbed_ = false;
+  };
+
+  // Notices the statements that write rows of `table` during its lifetime. `all` may be null.
+  class Watch {
+   public:
+    Watch(OpenWriters* all, DescriptorId table);
+    ~Watch();
+    Watch(const Watch&) = delete;
+
+    bool saw_write() const { return saw_write_; }
+
+   private:
+    friend class Writer;
+    OpenWriters* const all_;
+    const DescriptorId table_;
+    bool saw_write_ = false;
   };
 
   // Registers a batch of unwritten rows for its lifetime. `all` may be null.
@@ -100,6 +118,7 @@ class OpenWriters {
   uint64_t last_serial_ = 0;
   std::vector<Writer*> writers_;
   std::vector<Buffer*> buffers_;
+  std::vector<Watch*> watches_;
   int level_ = 0;
 };
 

@@ -25,19 +25,11 @@ bool IsRecordOf(const Expr& e, const Expr& key) {
   return Equal(typed, key);
 }
 
-// Whether PostgreSQL turns `e` into a constant when it plans, for which it knows the parameters. A
-// call does not say whether a user's function is stable or immutable.
-// REQUIRES: it has no column and no volatile call.
-bool FoldsToConstant(const ExprPtr& e) {
-  const ExprPtr built_in = Rewrite(e, [](const ExprPtr& part) -> ExprPtr {
-    if (part->kind != ExprKind::kParameter && part->kind != ExprKind::kRoutine) return nullptr;
-    auto arguments = std::make_shared<Expr>();
-    arguments->kind = ExprKind::kRow;
-    arguments->type = part->type;
-    arguments->args = part->args;
-    return arguments;
-  });
-  return VolatilityOf(*built_in) == Volatility::kImmutable;
+// Whether `e` is ROW(..) IS DISTINCT FROM ROW(..), which compares the fields and not the rows.
+bool IsDistinctOfFields(const Expr& e) {
+  return e.kind == ExprKind::kIsDistinct && std::ranges::all_of(e.args, [](const ExprPtr& arg) {
+           return arg->kind == ExprKind::kRow && !IsWholeRowReference(*arg);
+         });
 }
 
 void RewritePlan(LogicalNode& node, const std::function<ExprPtr(const ExprPtr&)>& replace) {
@@ -420,9 +412,15 @@ SqlResult<ExprPtr> Grouping::Replace(const ExprPtr& e) {
   }
   // An outer query's whole row has all its fields, whatever the keys are.
   if (e->args.empty() || (IsWholeRowReference(*e) && !IsLocalColumn(*e->args[0]))) return e;
+  return ReplaceInArguments(e);
+}
+
+SqlResult<ExprPtr> Grouping::ReplaceInArguments(const ExprPtr& e) {
+  const bool of_fields = set_ >= 0 && IsDistinctOfFields(*e);
   std::vector<SqlResult<ExprPtr>> args;
   args.reserve(e->args.size());
-  for (const ExprPtr& arg : e->args) args.push_back(ReplaceValue(arg));
+  for (const ExprPtr& arg : e->args)
+    args.push_back(of_fields ? ReplaceInArguments(arg) : ReplaceValue(arg));
   if (e->kind == ExprKind::kAnd || e->kind == ExprKind::kOr) ReplaceDissolvedKeys(*e, &args);
   auto copy = std::make_shared<Expr>(*e);
   copy->args.clear();
@@ -437,7 +435,7 @@ SqlResult<ExprPtr> Grouping::ReplaceValue(const ExprPtr& e) {
   // Like a constant, an uncorrelated subquery keeps its value, even in a set without its key.
   const auto is_subquery = [](const Expr& part) { return part.kind == ExprKind::kExecParam; };
   const bool is_fixed = IsRowIndependent(*e) && !AnyNode(*e, IsVolatileCall) &&
-                        (AnyNode(*e, is_subquery) || (set_ >= 0 && FoldsToConstant(e)));
+                        (AnyNode(*e, is_subquery) || set_ >= 0);
   return is_fixed ? e : Replace(e);
 }
 

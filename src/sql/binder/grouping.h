@@ -37,7 +37,7 @@ class Grouping {
   // `e` in terms of the groups. 42803 `column "t.a" must appear in the GROUP BY clause or be used
   // in an aggregate function`.
   SqlResult<ExprPtr> Replace(const ExprPtr& e);
-  // The same, but a constant that happens to equal a key does not become NULL with it. Takes null.
+  // The same, but a value without columns does not become NULL with an equal key. Takes null.
   SqlResult<ExprPtr> ReplaceValue(const ExprPtr& e);
   SqlStatus ReplaceIn(PendingWindow* window);
 
@@ -55,6 +55,8 @@ class Grouping {
   // The same, or else of a key that equals `e` once both are simplified. It tries each step of that
   // simplification, and then prefers a key that was not simplified.
   std::optional<size_t> FindKey(const ExprPtr& e) const;
+  // As Replace, but `e` itself is not taken for a key.
+  SqlResult<ExprPtr> ReplaceInArguments(const ExprPtr& e);
   int AddSeparate(ExprPtr expr);
   std::string NameOf(ColumnId id) const;
   bool IsLocalColumn(const Expr& e) const;

@@ -173,12 +173,17 @@ SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList
 
 SqlStatus ApplyAggregateCasts(BindContext& context, std::string_view name, AggregateCall* call) {
   if (!call->distinct) return ApplyOutputCasts(context, name, &call->args);
-  // The form below has no SQL text, and evaluates the arguments several times.
-  const auto is_volatile = [](const ExprPtr& arg) { return AnyNode(*arg, IsVolatileCall); };
-  if (context.log != nullptr || std::ranges::any_of(call->args, is_volatile)) return {};
+  // The form below has no SQL text.
+  if (context.log != nullptr) return {};
   const ExprList written = call->args;
   RETURN_IF_ERROR(ApplyOutputCasts(context, name, &call->args));
   if (call->args == written) return {};
+  // It evaluates the arguments several times.
+  if (std::ranges::any_of(written, [](const ExprPtr& e) { return AnyNode(*e, IsVolatileCall); })) {
+    return errors::FeatureNotSupported(
+               "DISTINCT is not supported for a volatile argument with a cast to json")
+        .WithHint("Compute the argument in a subquery.");
+  }
   // json has no equality. The aggregate gets the written values too, sorted, and skips repetitions.
   call->distinct = false;
   for (const ExprPtr& arg : written) {

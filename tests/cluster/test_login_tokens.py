@@ -38,8 +38,8 @@ class TokenTest(unittest.TestCase):
         self.addCleanup(self.issuer.stop)
         self.by_url = f"jwt_jwks_url={self.issuer.url}/keys jwt_jwks_ca_path={self.certs}/ca.crt"
 
-    def use(self, keys):
-        options = f'scope="openid sql" jwt_audiences="other,steno" map=sso {keys}'
+    def use(self, keys, scopes='scope="openid sql"'):
+        options = f'{scopes} jwt_audiences="other,steno" map=sso {keys}'
         self.cluster.write(self.node, "hba",
                            f"host all all {OAUTH}/32 oauth issuer={self.issuer.url} {options}\n"
                            f"host all all {JWT}/32 jwt jwt_issuers={self.issuer.url} {options}\n")
@@ -92,6 +92,25 @@ class TokenTest(unittest.TestCase):
         for listener in "pgwire", "console":
             self.assertRegex(self.node.log_text(), f'{listener}: login user=ann .* identity="ann@corp"')
         self.assertNotIn("eyJ", self.node.log_text())
+
+    def test_tokens_of_other_shapes(self):
+        self.use(self.by_url)
+        cognito = {"aud": None, "client_id": "steno", "token_use": "access"}
+        for header, changes, reason in [
+                ({}, cognito, ""), ({}, cognito | {"client_id": "x"}, "another audience"),
+                ({}, cognito | {"aud": "x"}, "another audience"),
+                ({}, cognito | {"token_use": None}, "another audience"),
+                ({"typ": "application/AT+JWT"}, {}, ""), ({"typ": "logout+jwt"}, {}, "not for logins"),
+                ({"typ": "JWT"}, {"events": {}}, "not for logins")]:
+            with self.subTest(f"{header} {changes}"):
+                self.expect(self.ec.sign(self.claims(**changes), **header), reason)
+        entra = self.ec.sign(self.claims(scope=None, scp="sql"))
+        for scopes, reason in [("scope=api://steno/sql", ""), ("scope=api://steno/x", "lacks the scope"),
+                               ("scope=api://steno/.default jwt_scopes=sql", ""),
+                               ("scope=sql jwt_scopes=admin", "lacks the scope admin")]:
+            with self.subTest(scopes):
+                self.use(self.by_url, scopes)
+                self.expect(entra, reason)
 
     def test_signatures(self):
         weak = Key(self.cluster.directory, "weak", 1024)

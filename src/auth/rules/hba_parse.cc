@@ -73,7 +73,8 @@ class RuleOptions {
       }
       const std::string name = word.text.substr(0, equals);
       const std::string value = word.text.substr(equals + 1);
-      if (value.empty() && name != "scope") return BadRule("option \"{}\" has no value", name);
+      if (value.empty() && name != "scope" && name != "jwt_scopes")
+        return BadRule("option \"{}\" has no value", name);
       if (!options.values_.emplace(name, value).second) {
         return BadRule("option \"{}\" is repeated", name);
       }
@@ -197,7 +198,9 @@ absl::Status TakeTokenOptions(RuleOptions* options, HbaRule* rule) {
     token.issuers = options->TakeList("jwt_issuers", ',');
     if (token.issuers.empty()) return BadRule("method jwt needs the option jwt_issuers");
   }
-  token.scopes = options->TakeList("scope", ' ');
+  token.requested_scopes = options->TakeList("scope", ' ');
+  token.scopes =
+      options->Has("jwt_scopes") ? options->TakeList("jwt_scopes", ' ') : token.requested_scopes;
   token.audiences = options->TakeList("jwt_audiences", ',');
   if (token.audiences.empty()) return BadRule("a token needs the option jwt_audiences");
   if (options->Has("jwt_matching_claim_key")) {

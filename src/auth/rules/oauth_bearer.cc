@@ -53,7 +53,7 @@ absl::StatusOr<std::string> ParseBearerMessage(std::string_view message) {
 
 std::string BearerChallenge(const TokenDemands& demands) {
   const std::string discovery = demands.issuers.front() + "/.well-known/openid-configuration";
-  const std::string scope = absl::StrJoin(demands.scopes, " ");
+  const std::string scope = absl::StrJoin(demands.requested_scopes, " ");
   const JsonPtr challenge(json_pack("{ssssss}", "status", "invalid_token", "openid-configuration",
                                     discovery.c_str(), "scope", scope.c_str()));
   CHECK(challenge != nullptr);

@@ -102,7 +102,7 @@ TEST(OAuthBearer, FindsTheToken) {
 }
 
 TEST(OAuthBearer, EscapesTheChallenge) {
-  EXPECT_EQ(BearerChallenge({.issuers = {"https://i"}, .audiences = {}, .scopes = {"a", "\""}}),
+  EXPECT_EQ(BearerChallenge({.issuers = {"https://i"}, .requested_scopes = {"a", "\""}}),
             R"({"status": "invalid_token", "openid-configuration": )"
             R"("https://i/.well-known/openid-configuration", "scope": "a \""})");
 }

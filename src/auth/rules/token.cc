@@ -111,6 +111,16 @@ bool IsSignedBy(std::string_view token, const KeySet::Key& key) {
   return is_valid;
 }
 
+// An issuer signs other tokens with the same key, such as those that announce a logout.
+bool HasLoginType(const json_t* header) {
+  if (!HasMember(header, "typ")) return true;
+  constexpr std::string_view kPrefix = "application/";
+  std::string type(StringMember(header, "typ").value_or(""));
+  absl::AsciiStrToLower(&type);
+  if (type.starts_with(kPrefix)) type.erase(0, kPrefix.size());
+  return type == "jwt" || type == "at+jwt" || type == "jose";
+}
+
 absl::Status CheckTimes(const json_t* claims, int64_t now_s) {
   const auto now = static_cast<double>(now_s);
   const json_t* const expires = json_object_get(claims, "exp");
@@ -126,11 +136,18 @@ absl::Status CheckTimes(const json_t* claims, int64_t now_s) {
 
 absl::Status CheckScopes(const json_t* claims, const std::vector<std::string>& demanded) {
   std::vector<std::string> granted;
-  for (const std::string& list : StringsOf(claims, HasMember(claims, "scope") ? "scope" : "scp")) {
+  const bool has_scope = HasMember(claims, "scope");
+  for (const std::string& list : StringsOf(claims, has_scope ? "scope" : "scp")) {
     for (const absl::string_view scope : absl::StrSplit(list, ' ')) granted.emplace_back(scope);
   }
   for (const std::string& scope : demanded) {
-    if (Lists(granted, scope)) continue;
+    // Entra ID takes api://APP/sql in a request, and puts the application into `aud` and only the
+    // name into `scp`.
+    const bool may_be_short = !has_scope && scope.find("://") != std::string::npos;
+    if (Lists(granted, scope) ||
+        (may_be_short && Lists(granted, scope.substr(scope.rfind('/') + 1)))) {
+      continue;
+    }
     return absl::UnauthenticatedError(fmt::format("the token lacks the scope {}", scope));
   }
   return absl::OkStatus();
@@ -141,7 +158,12 @@ absl::StatusOr<std::string> CheckClaims(const json_t* claims, const TokenDemands
   if (!Lists(demands.issuers, StringMember(claims, "iss").value_or(""))) {
     return absl::UnauthenticatedError("the token has another issuer");
   }
-  const std::vector<std::string> audiences = StringsOf(claims, "aud");
+  // Logout tokens and other security events have it, and often no type of their own.
+  if (HasMember(claims, "events")) return absl::UnauthenticatedError("the token is not for logins");
+  // Cognito's access tokens name only their client.
+  const bool names_client =
+      !HasMember(claims, "aud") && StringMember(claims, "token_use") == "access";
+  const std::vector<std::string> audiences = StringsOf(claims, names_client ? "client_id" : "aud");
   if (std::ranges::find_first_of(audiences, demands.audiences) == audiences.end()) {
     return absl::UnauthenticatedError("the token has another audience");
   }
@@ -198,6 +220,7 @@ absl::Status KeySet::CheckSignature(std::string_view token) const {
   if (HasMember(header.get(), "crit")) {
     return absl::UnauthenticatedError("the token has a critical extension");
   }
+  if (!HasLoginType(header.get())) return absl::UnauthenticatedError("the token is not for logins");
   const bool names_key = HasMember(header.get(), "kid");
   bool has_key = false;
   for (const auto& key : keys_) {

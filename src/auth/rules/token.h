@@ -17,10 +17,12 @@ namespace steno::auth {
 inline constexpr size_t kTokenBytesMax = 65'535;
 
 struct TokenDemands {
-  std::vector<std::string> issuers;    // `iss` must be one of them
-  std::vector<std::string> audiences;  // `aud` must contain one of them
-  std::vector<std::string> scopes;     // `scope` or `scp` must contain all of them
+  std::vector<std::string> issuers;  // `iss` must be one of them
+  std::vector<std::string>
+      audiences;                    // `aud`, or else an access token's `client_id`, must have one
+  std::vector<std::string> scopes;  // `scope` or `scp` must contain all of them
   std::string identity_claim = "sub";
+  std::vector<std::string> requested_scopes = {};  // what clients are told to ask the issuer for
 };
 
 // An issuer's public keys. Immutable and thread-safe.

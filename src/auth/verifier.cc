@@ -106,6 +106,14 @@ Verifier MakeVerifier(std::string_view password, std::string salt, int iteration
   return out;
 }
 
+bool IsEmptyPassword(std::string_view text) {
+  // Any role can choose the iterations, and the computation cannot be cancelled.
+  constexpr int kCheckedIterationsMax = 100'000;
+  const std::optional<Verifier> given = ParseVerifier(text);
+  if (!given.has_value() || given->iterations > kCheckedIterationsMax) return text.empty();
+  return MakeVerifier("", given->salt, given->iterations).stored_key == given->stored_key;
+}
+
 std::string VerifierFor(std::string_view password) {
   return MakeVerifier(password, RandomBytes(kSaltBytes)).ToText();
 }

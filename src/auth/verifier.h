@@ -30,6 +30,8 @@ struct Verifier {
 std::optional<Verifier> ParseVerifier(std::string_view text);
 // REQUIRES: the salt is not empty.
 Verifier MakeVerifier(std::string_view password, std::string salt, int iterations = kIterations);
+// Whether the text is empty, or a verifier of the empty password that is cheap to check.
+bool IsEmptyPassword(std::string_view text);
 // With a new salt: the text.
 std::string VerifierFor(std::string_view password);
 

@@ -357,6 +357,7 @@ void Put(Relation relation, SchemaContext* context) {
   if (context->effects != nullptr) context->effects->before.try_emplace(IdOf(relation));
   const auto before = context->relations.find(IdOf(relation));
   if (before != context->relations.end()) NoteChangedTable(before->second, relation, context);
+  NoteNamedTypes(before == context->relations.end() ? nullptr : &before->second, relation, context);
   PutRelation(context->txn,
               before == context->relations.end() ? std::nullopt : std::optional(before->second),
               relation);

@@ -9,6 +9,7 @@
 #include "base/status_macros.h"
 #include "sql/catalog/sql_retries.h"
 #include "sql/expr/function_host.h"
+#include "sql/schema/access/privileges.h"
 #include "sql/schema/scoped_view.h"
 #include "sql/schema/table_locking.h"
 #include "sql/types/errors.h"
@@ -32,6 +33,7 @@ Task<SqlStatus> CommitStep(SchemaStep step, SchemaContext* context, TableLocking
   context->relations.clear();
   context->roles = nullptr;
   SqlStatus done = co_await step();
+  if (done.has_value()) done = co_await CheckMayUseNamedTypes(context);
   if (done.has_value()) done = co_await LockChangedTables(context);
   if (done.has_value()) {
     done = co_await context->host->CommitBeside(txn.get());

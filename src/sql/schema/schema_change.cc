@@ -97,6 +97,7 @@ Task<SqlResult<std::string>> RunSchemaStatement(const ast::Statement* statement,
       in_step ? RunValidation(&ast::As<ast::AlterTableStatement>(*statement), context)
               : row.handler(statement, context);
   CO_ASSIGN_OR_RETURN(std::string tag, co_await work);
+  CO_RETURN_IF_ERROR(co_await CheckMayUseNamedTypes(context));
   if (!changes_roles && context->txn->HasBufferedWriteIn(CatalogSpan())) {
     CO_RETURN_IF_ERROR(co_await DependOnUsedRoles(context));
   }

@@ -109,6 +109,8 @@ struct SchemaContext {
   RolesPtr roles;
   // The roles that FindRole has resolved. They must still exist when the transaction commits.
   mutable std::set<DescriptorId> named_roles;
+  // The types that new stored SQL names. See CheckMayUseNamedTypes.
+  std::set<DescriptorId> named_types;
   // The statements around this one that are changing rows; null if there are none.
   OpenWriters* writers = nullptr;
   DdlEffects* effects = nullptr;  // null: no event trigger waits for the statement

@@ -162,6 +162,7 @@ Task<SqlResult<std::string>> RunPolicy(const ast::PolicyStatement* statement,
   const std::vector<Policy> before = access.policies;
   SqlStatus changed = co_await ChangePolicies(statement, &*table, &access.policies, context);
   CO_RETURN_IF_ERROR(changed);
+  NoteNamedTypes(before, access.policies, context);
   PutPolicyDependencies(context->txn, table->id, before, access.policies);
   PutRelationAccess(context->txn, table->id, access);
   PutTable(*std::move(table), context);

@@ -7,6 +7,7 @@
 #include "sql/catalog/access/session_role.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/references.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/role_keywords.h"
@@ -15,6 +16,30 @@
 
 namespace steno::sql {
 namespace {
+
+// Collects the different pieces of stored SQL that name each type.
+struct NamedTypeCollector : ReferenceVisitor {
+  void VisitSql(const ReferenceOwner& /*owner*/, StoredSql* sql) override {
+    AskedTypes types;
+    for (const Reference& one : sql->References()) {
+      if (one.kind != Reference::Kind::kType && one.kind != Reference::Kind::kLabel) continue;
+      AddOwnType(Type{TypeId{one.id}}, 0, &types);
+    }
+    for (const DescriptorId type : types) texts[type].emplace(sql->bytes());
+  }
+  void VisitQuery(const ReferenceOwner& owner, StoredQuery* query) override {
+    VisitSql(owner, &query->text);
+  }
+
+  // A rename changes texts and a rebuilt index repeats one, but neither adds any.
+  void AddThoseBeyond(NamedTypeCollector before, AskedTypes* types) const {
+    for (const auto& [type, now] : texts) {
+      if (now.size() > before.texts[type].size()) types->insert(type);
+    }
+  }
+
+  std::map<DescriptorId, std::set<std::string>> texts;
+};
 
 std::string Describe(const Relation& relation) {
   return fmt::format("{} {}", KindOf(relation), PlainNameOf(relation));
@@ -230,6 +255,27 @@ Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context) {
     co_return Denied("type " + schema + QuoteIdentifier(NameOf(type)));
   }
   co_return SqlStatus();
+}
+
+void NoteNamedTypes(const Relation* before, const Relation& after, SchemaContext* context) {
+  if (context->scope.user == kRootRoleId) return;
+  NamedTypeCollector earlier;
+  NamedTypeCollector now;
+  VisitReferences(after, &now);
+  if (before != nullptr && !now.texts.empty()) VisitReferences(*before, &earlier);
+  now.AddThoseBeyond(std::move(earlier), &context->named_types);
+}
+
+void NoteNamedTypes(std::vector<Policy> before, std::vector<Policy> after, SchemaContext* context) {
+  NamedTypeCollector earlier;
+  NamedTypeCollector now;
+  for (Policy& policy : before) VisitReferences(&policy, &earlier);
+  for (Policy& policy : after) VisitReferences(&policy, &now);
+  now.AddThoseBeyond(std::move(earlier), &context->named_types);
+}
+
+Task<SqlStatus> CheckMayUseNamedTypes(SchemaContext* context) {
+  return CheckMayUse(std::exchange(context->named_types, {}), context);
 }
 
 Task<SqlStatus> CheckMayUseLanguage(DescriptorId language, SchemaContext* context) {

@@ -74,7 +74,12 @@ AskedTypes AskedTypesOf(const Routine& routine);
 // 42501 where the user may not define anything that has one of them. Who only computes with values
 // needs no right.
 Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context);
-// The same for functions in a language.
+// Notes the types that the stored SQL of `after` names more often than that of `before`.
+void NoteNamedTypes(const Relation* before, const Relation& after, SchemaContext* context);
+void NoteNamedTypes(std::vector<Policy> before, std::vector<Policy> after, SchemaContext* context);
+// CheckMayUse for the noted types. It runs before each commit of a DDL statement.
+Task<SqlStatus> CheckMayUseNamedTypes(SchemaContext* context);
+// As CheckMayUse, for functions in a language.
 Task<SqlStatus> CheckMayUseLanguage(DescriptorId language, SchemaContext* context);
 
 // Writes what others may do with a new relation, as its owner's default privileges have it. 42501

@@ -108,7 +108,7 @@ class RoleOptionReader {
     const std::string& text = option.text;
     if (option.value == ast::Option::Value::kNone) {
       role_.password.clear();
-    } else if (text.empty()) {
+    } else if (auth::IsEmptyPassword(text)) {
       role_.password.clear();
       context_.notice(
           "NOTICE",

@@ -186,10 +186,43 @@ class AuditTest(unittest.TestCase):
             self.connect(log="all", log_parameter="on"), "ALTER ROLE auditor PASSWORD 'hunter2'",
             "DO $$DECLARE p text := 'hunter2'; BEGIN PERFORM p; "
             "EXECUTE format('ALTER ROLE auditor PASSWORD %L', p); END$$",
-            "PREPARE s (text) AS SELECT $1 AS password", "EXECUTE s ('hunter2')")
+            "PREPARE s (text) AS SELECT hmac('a', $1, 'md5')", "EXECUTE s ('hunter2')")
         self.assertEqual("ALTER ROLE auditor PASSWORD <REDACTED>", entries[0][7])
         self.assertNotIn("hunter2", self.node.log_text())
         self.assertEqual(1, len(self.entries(self.connect(log="read"), "SELECT '\nAUDIT: forged'")))
+
+    def test_a_password_stays_hidden_in_columns_and_functions(self) -> None:
+        cursor = self.connect(log="all", log_parameter="on")
+        cursor.execute("""
+            CREATE TEMP TABLE people (name text, password text, digest text);
+            CREATE FUNCTION set_password(p text) RETURNS void LANGUAGE plpgsql AS $$BEGIN
+              UPDATE people SET digest = md5(p); EXECUTE format('UPDATE people SET digest = md5(%L)', p);
+            END$$""")
+        cursor.execute("SET log_min_duration_statement = 0")
+        for statement in ("INSERT INTO people (name, password) VALUES ('ann', 'hunter2')",
+                          "SELECT name FROM people WHERE password = 'hunter2'",
+                          "SELECT set_password('hunter2')", "DROP FUNCTION set_password(text)"):
+            self.assertTrue(self.entries(cursor, statement))
+        self.assertIn("VALUES ('ann', <REDACTED>)", self.node.log_text())
+        self.assertNotIn("hunter2", self.node.log_text())
+
+    def test_a_role_cannot_choose_what_is_redacted(self) -> None:
+        cursor = self.connect(log="all", log_parameter="on")
+        update, call = "UPDATE t SET b = {} WHERE a = 9", "hmac(b, 'hunter2', 'md5') IS NULL"
+        for statement in (update.format("'DE22'") + " /* crypt password */",
+                          update.format("'DE22'") + f" AND {call}",
+                          "DO $$DECLARE k text := 'hunter2'; v text := 'DE22'; BEGIN "
+                          f"{update.format('v')} AND hmac(b, k, 'md5') IS NULL; END$$"):
+            with self.subTest(statement):
+                self.assertIn("DE22", "".join(self.entries(cursor, statement)[-1]))
+        cursor.execute(f"PREPARE u (text, text) AS {update.format('$1')} AND hmac(b, $2, 'md5') IS NULL")
+        self.assertEqual("DE22,<REDACTED>", self.entries(cursor, "EXECUTE u ('DE22', 'hunter2')")[-1][8])
+        cursor.execute("CREATE FUNCTION sign(k text DEFAULT 'hunter2') RETURNS bytea LANGUAGE plpgsql AS $$"
+                       "BEGIN SELECT 'hunter2' || k INTO k FROM t; RETURN hmac('a', k, 'md5'); END$$")
+        cursor.execute("SELECT sign(); DROP FUNCTION sign(text); SET app.key = hunter2")
+        self.assertNotIn("hunter2", self.node.log_text())
+        self.assertEqual("0", self.node.sql(
+            "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%hunter' || '2%'"))
 
     def test_a_write_does_not_hide_a_read(self) -> None:
         cursor = self.connect(log="read")

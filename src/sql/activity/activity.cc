@@ -3,52 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "base/utf8.h"
+#include "sql/redact/redact.h"
 
 namespace steno::sql {
 
-namespace {
-
-// Returns the text up to the first string literal that follows `word`.
-std::string_view BeforeSecret(std::string_view text, std::string_view word) {
-  const auto same = [](char a, char b) { return absl::ascii_tolower(a) == b; };
-  auto from = text.begin();
-  while (true) {
-    from = std::search(from, text.end(), word.begin(), word.end(), same);
-    if (from == text.end()) return text;
-    from += word.size();
-    // PASSWORD 'x', E'x', U&'x' or $$x$$; in `password = 'x'` it is a column.
-    const auto value = std::find_if_not(from, text.end(), [](char c) {
-      return absl::ascii_isspace(static_cast<unsigned char>(c));
-    });
-    const std::string_view rest(value, text.end());
-    // A comment may stand between the two. In dynamic SQL, format() may fill in one
-    // of the arguments that follow.
-    const bool hidden = rest.starts_with('\'') || rest.starts_with('$') || rest.starts_with('%') ||
-                        rest.substr(0, 2).ends_with('\'') || rest.substr(0, 3).ends_with("&'") ||
-                        rest.starts_with("--") || rest.starts_with("/*");
-    // PASSWORD "x" is a syntax error, but the next attempt has the same secret.
-    const bool misquoted = value != from && rest.starts_with('"');
-    if (hidden || misquoted) return {text.begin(), from};
-  }
-}
-
-}  // namespace
-
-std::string_view BeforePassword(std::string_view text) {
-  const std::string_view head = BeforeSecret(BeforeSecret(text, "password"), "connection");
-  if (head.size() == text.size()) return text;
-  // Dynamic SQL may take the secret from an earlier string, such as a variable's initial value.
-  for (size_t i = 0; i < head.size(); ++i) {
-    const bool opens_dollar_quote = head[i] == '$' && !absl::ascii_isdigit(text[i + 1]);
-    if (head[i] == '\'' || opens_dollar_quote) return head.substr(0, i);
-  }
-  return head;
-}
-
 // As track_activity_query_size has it.
 constexpr size_t kTextBytesMax = 1023;
+// Longer text is not parsed, because the session waits meanwhile.
+constexpr size_t kParsedTextBytesMax = size_t{16} << 10;
 
 ProgressInfo Progress::Describe() const {
   ProgressInfo info{.command = command_, .relation = relation_, .counts = {}};
@@ -64,6 +27,7 @@ void Activity::SetApplicationName(std::string name) {
 void Activity::Begin(std::shared_ptr<const std::string> text, int64_t now) {
   absl::MutexLock lock(&mu_);
   text_.swap(text);
+  shown_.reset();
   state_ = "active";
   info_.query_start = now;
   info_.state_change = now;
@@ -87,7 +51,10 @@ void Activity::End(std::string_view state, int64_t transaction_start, int64_t no
 void Activity::NoteDone(const std::shared_ptr<const std::string>& text, int64_t began, int64_t now,
                         DatabaseActivity ended) {
   absl::MutexLock lock(&mu_);
-  if (text_ != text) text_ = text;
+  if (text_ != text) {
+    text_ = text;
+    shown_.reset();
+  }
   info_.query_start = began;
   info_.state_change = now;
   ended_ = ended;
@@ -138,9 +105,11 @@ BackendInfo Activity::Describe() const {
     // For a majority of the replicas.
     waits(&info, "IPC", "SyncRep");
   }
-  if (text_ != nullptr) {
-    info.query = BeforePassword(utf8::Truncate(*text_, kTextBytesMax));
+  if (text_ != nullptr && !shown_.has_value()) {
+    const Redaction redaction = Redact(*text_, {.bytes_max = kParsedTextBytesMax});
+    shown_ = utf8::Truncate(redaction.text, kTextBytesMax);
   }
+  info.query = shown_.value_or("");
   return info;
 }
 

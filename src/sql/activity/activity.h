@@ -22,9 +22,6 @@
 
 namespace steno::sql {
 
-// The text up to the first password or connection string, which logs and others must not see.
-std::string_view BeforePassword(std::string_view text);
-
 // How far a command is, which counts while others look. Thread-safe.
 class Progress {
  public:
@@ -87,6 +84,7 @@ class Activity {
   BackendInfo info_ ABSL_GUARDED_BY(mu_);  // without state, query and waits
   std::string_view state_ ABSL_GUARDED_BY(mu_) = "idle";
   std::shared_ptr<const std::string> text_ ABSL_GUARDED_BY(mu_);
+  mutable std::optional<std::string> shown_ ABSL_GUARDED_BY(mu_);  // text_ without secrets
   std::optional<ServerLock> wanted_lock_ ABSL_GUARDED_BY(mu_);
   std::shared_ptr<const Progress> progress_ ABSL_GUARDED_BY(mu_);
   DatabaseActivity ended_ ABSL_GUARDED_BY(mu_);

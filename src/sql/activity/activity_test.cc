@@ -8,20 +8,12 @@
 namespace steno::sql {
 namespace {
 
-TEST(BeforePassword, EndsWhereASecretBegins) {
-  for (const char* secret : {"'x'", " 'x'", " E'x'", " U&'x'", " $$x$$", "/* */ 'x'", " --\n'x'",
-                             " %L', 'x')", " %2$L', a, 'x')", " \"x\""}) {
-    EXPECT_EQ(BeforePassword("ALTER ROLE a Password" + std::string(secret)),
-              "ALTER ROLE a Password")
-        << secret;
-  }
-}
-
-TEST(BeforePassword, LeavesColumnsOfThatName) {
-  for (const char* sql : {"SELECT password", "SELECT a FROM t WHERE password = 'x'", "",
-                          "ALTER ROLE a PASSWORD NULL"}) {
-    EXPECT_EQ(BeforePassword(sql), sql);
-  }
+TEST(Activity, ShowsEachTextWithoutSecrets) {
+  Activity activity(BackendInfo(), {.cancel = [] {}, .terminate = [] {}});
+  activity.Begin(std::make_shared<const std::string>("SELECT 'x', crypt('y', a)"), 1);
+  EXPECT_EQ(activity.Describe().query, "SELECT <REDACTED>, crypt(<REDACTED>, a)");
+  activity.Begin(std::make_shared<const std::string>("SELECT password"), 2);
+  EXPECT_EQ(activity.Describe().query, "SELECT password");
 }
 
 TEST(Activities, CancelOnlyWithAKeyThatWasIssued) {

@@ -1,6 +1,8 @@
 #include "sql/activity/statement_samples.h"
 
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
@@ -11,6 +13,7 @@
 #include "sql/parser/constants.h"
 #include "sql/plan/explain.h"
 #include "sql/plan/index_hint.h"
+#include "sql/redact/redact.h"
 #include "sql/types/datetime/epoch.h"
 
 namespace steno::sql {
@@ -68,10 +71,11 @@ void PlanSampler::Finish(const PlannedStatement& plan, const OwnTypes& types, bo
       .round_trips = costs.requests - costs_before_.requests,
       .waited_ms = static_cast<double>(costs.waited_ns - costs_before_.waited_ns) / kNsInMs,
       .locking_ms = static_cast<double>(costs.locking_ns - costs_before_.locking_ns) / kNsInMs};
-  for (const std::string& line : Explain(plan, {.timing = false, .actuals = actuals_.get()})) {
+  std::vector<std::string> lines = Explain(plan, {.timing = false, .actuals = actuals_.get()});
+  for (std::string& line : lines) line = WithOwnNames(line, types, MarkerContext::kSql);
+  for (const std::string& line : RedactPlan(std::move(lines), MentionsSecret(info.query))) {
     if (sample.plan.size() >= kPlanBytesMax) break;
-    sample.plan +=
-        utf8::Truncate(WithOwnNames(line, types, MarkerContext::kSql), kPlanBytesMax / 4);
+    sample.plan += utf8::Truncate(line, kPlanBytesMax / 4);
     sample.plan += '\n';
   }
   for (const auto& [node, part] : actuals_->parts) {
@@ -116,7 +120,7 @@ void NoteIfDdl(monitor::Monitor* monitor, const StatementCounts& counts, int64_t
   const bool is_ddl = starts_with("create") || starts_with("alter") || starts_with("drop") ||
                       starts_with("truncate") || starts_with("reindex");
   if (!is_ddl || starts_with("create temp")) return;
-  const std::string detail(utf8::Truncate(BeforePassword(text), 200));
+  const std::string detail(utf8::Truncate(BeforeSecretRemarks(text), 200));
   monitor->recorder().Note(monitor::Event{unix_us / kMicrosInSecond, "ddl", detail});
 }
 

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "absl/strings/ascii.h"
-#include "sql/parser/tokens.h"
 
 namespace steno::sql {
 namespace {
@@ -67,28 +66,6 @@ std::string FormatAuditEntry(const AuditEntry& entry, const AuditedStatement& st
   }
   if (settings.log_rows) line += fmt::format(",{}", statement.rows);
   return line;
-}
-
-bool MayHoldSecret(std::string_view sql) {
-  const std::string text = absl::AsciiStrToLower(std::string(sql));
-  const auto has = [&](std::string_view word) { return text.find(word) != std::string::npos; };
-  return has("password") || has("crypt") || has("hmac") ||
-         (has("subscription") && has("connection"));
-}
-
-std::string WithoutStrings(std::string_view sql) {
-  const SqlResult<std::vector<Token>> tokens = Tokenize(sql);
-  if (!tokens.has_value()) return kRedacted;
-  std::string text;
-  size_t end = 0;
-  for (const Token& token : *tokens) {
-    if (token.kind == Token::Kind::kEnd) break;
-    if (!text.empty() && token.begin > end) text += ' ';
-    text += token.kind == Token::Kind::kString ? kRedacted
-                                               : sql.substr(token.begin, token.end - token.begin);
-    end = token.end;
-  }
-  return text;
 }
 
 std::string OnOneLine(std::string_view text) {

@@ -19,28 +19,6 @@ TEST(AuditEntry, QuotesFieldsAsCsv) {
             R"("""x,y"",,<long param suppressed>")");
 }
 
-TEST(AuditEntry, NoSpellingOfAPasswordSurvives) {
-  for (const char* sql : {
-           "ALTER ROLE a PASSWORD 'hunter2'",
-           "create user a encrypted PassWord/**/E'hunter2' LOGIN",
-           "ALTER ROLE a PASSWORD 'x'\n'hunter2'",
-           "ALTER ROLE a PASSWORD U&'hunter2'",
-           "ALTER ROLE a PASSWORD $q$hunter2$q$ -- was hunter2",
-           "DO $$ BEGIN EXECUTE format('ALTER ROLE a PASSWORD %L', 'hunter2'); END $$",
-           "CREATE SUBSCRIPTION s CONNECTION 'postgres://a:hunter2@b' PUBLICATION p",
-           "UPDATE users SET hash = crypt('hunter2', gen_salt('bf'))",
-           "ALTER ROLE a PASSWORD 'hunter2",
-       }) {
-    EXPECT_TRUE(MayHoldSecret(sql)) << sql;
-    EXPECT_EQ(WithoutStrings(sql).find("hunter2"), std::string::npos) << sql;
-  }
-}
-
-TEST(AuditEntry, MentioningAPasswordHidesNoStructure) {
-  EXPECT_EQ(WithoutStrings("DELETE /* password 'x' */ FROM t WHERE a='b' AND c = 1"),
-            "DELETE FROM t WHERE a=<REDACTED> AND c = 1");
-}
-
 TEST(AuditEntry, StaysOnOneLine) {
   EXPECT_EQ(OnOneLine("a\nb\\n\r\x1b é"), "a\\nb\\\\n\\x0d\\x1b é");
 }

@@ -81,6 +81,28 @@ std::vector<Type> FunctionVariables::Types() const {
   return types;
 }
 
+bool FunctionVariables::IsAmong(size_t index, const std::set<int>& numbers,
+                                const std::set<std::string>& names) const {
+  const Parameter& parameter = parameters_.at(index);
+  if (!parameter.table.empty()) return false;
+  for (const int number : numbers) {
+    const auto place = static_cast<size_t>(number - 1);
+    const auto& inputs = function_.numbered;
+    const int variable = !inputs.has_value()      ? number - 1
+                         : place < inputs->size() ? (*inputs)[place]
+                                                  : -1;
+    if (variable == parameter.variable) return true;
+  }
+  for (const plpgsql::Scope& scope : function_.scopes) {
+    for (const auto& [name, variable] : scope.names) {
+      if (variable == parameter.variable && names.contains(name)) return true;
+    }
+  }
+  const ShapePtr& shape = SlotOf(parameter.variable).shape;
+  return parameter.field >= 0 && shape != nullptr &&
+         names.contains(shape->names[static_cast<size_t>(parameter.field)]);
+}
+
 std::vector<plpgsql::Value> FunctionVariables::Inputs() const {
   std::vector<plpgsql::Value> inputs;
   const std::vector<Datum> values = Values();
@@ -170,6 +192,12 @@ std::optional<VariableNames::Rows> FunctionVariables::FindRows(const std::string
   rows.names = found->second.shape->names;
   rows.types = found->second.shape->types;
   return rows;
+}
+
+// The fields of rows shift the positions, so any value may be the one that is meant.
+bool DynamicVariables::IsAmong(size_t /*index*/, const std::set<int>& numbers,
+                               const std::set<std::string>& /*names*/) const {
+  return !numbers.empty();
 }
 
 bool DynamicVariables::is_needed() const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,6 +40,8 @@ class FunctionVariables final : public StatementVariables {
 
   std::vector<Datum> Values() const override;
   std::vector<Type> Types() const override;
+  bool IsAmong(size_t index, const std::set<int>& numbers,
+               const std::set<std::string>& names) const override;
   void Begin() override;
   SqlResult<ExprPtr> Find(const ast::Names& names) override;
   SqlResult<ExprPtr> FindParameter(int number) override;
@@ -83,6 +86,8 @@ class DynamicVariables final : public StatementVariables {
 
   std::vector<Datum> Values() const override;
   std::vector<Type> Types() const override;
+  bool IsAmong(size_t index, const std::set<int>& numbers,
+               const std::set<std::string>& names) const override;
   SqlResult<ExprPtr> Find(const ast::Names& /*names*/) override { return ExprPtr(); }
   // Returns rows, with their fields. Other values are ordinary parameters.
   SqlResult<ExprPtr> FindParameter(int number) override;

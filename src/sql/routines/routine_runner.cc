@@ -371,9 +371,9 @@ Task<SqlStatus> RoutineRunner::Invoke(CompiledPtr compiled, Frame* frame,
   if (depth_ >= kDepthMax) co_return TooDeep();
   if (!state_.identity().is_verified()) CO_RETURN_IF_ERROR(co_await state_.identity().Verify());
   const Routine& routine = compiled->routine;
-  if (auditor_.enabled() && compiled->all != nullptr) {
-    CO_RETURN_IF_ERROR(co_await auditor_.RecordCall(compiled->all, routine.oid));
-  }
+  const bool is_audited = auditor_.enabled() && compiled->all != nullptr;
+  if (is_audited) auditor_.NoteCode(routine);
+  if (is_audited) CO_RETURN_IF_ERROR(co_await auditor_.RecordCall(compiled->all, routine.oid));
   // A volatile function sees the rows that its caller has changed so far.
   OpenWriters& writers = state_.txn().writers();
   const bool is_volatile = routine.volatility == 'v' && !limits_.apply();

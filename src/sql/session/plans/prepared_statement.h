@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,9 @@ class StatementVariables : public VariableNames {
   // Returns one value for each parameter.
   virtual std::vector<Datum> Values() const = 0;
   virtual std::vector<Type> Types() const = 0;
+  // Whether the text may mean the value at `index` by one of these $n or names.
+  virtual bool IsAmong(size_t index, const std::set<int>& numbers,
+                       const std::set<std::string>& names) const = 0;
 };
 
 // A statement that was parsed, under a name or not. `plan` is kept from one execution to the next.

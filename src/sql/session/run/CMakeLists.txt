@@ -1,1 +1,1 @@
-steno_module(NAME session_run DEPS steno_audit steno_session_plans steno_session_retry)
+steno_module(NAME session_run DEPS steno_audit steno_redact steno_session_plans steno_session_retry)

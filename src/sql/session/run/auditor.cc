@@ -158,26 +158,30 @@ bool ClientWants(const std::string& level, const Settings& settings) {
 }  // namespace
 
 Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) {
-  const bool inherits_secret = !frames_.empty() && frames_.back().has_secret;
+  // The statements of a deferred trigger may have no caller that NoteCode could mark.
+  const bool in_secret_code =
+      frames_.empty() ? call->statement->variables != nullptr : frames_.back().in_secret_code;
   if (frames_.empty()) last_sub_id_ = 0;
   Frame& frame = frames_.emplace_back();
   if (awaits_settings() && frames_.size() == 1) co_await TryApplySettings();
   frame.settings = state_.settings().audit();
-  frame.has_secret = inherits_secret;
+  frame.in_secret_code = in_secret_code;
+  frame.variables = call->statement->variables;
   const ast::Statement* const tree = call->tree();
   if (tree == nullptr) co_return SqlStatus();  // a cursor, which its DECLARE has recorded
-  const std::string text = OwnTextOf(*call->statement);
-  frame.has_secret |= MayHoldSecret(text);
   const ast::ExecuteStatement* const execute = ExecuteWithin(*tree);
   if (execute != nullptr) frame.executed = statements_.Find(execute->name);
-  if (frame.executed != nullptr && frame.executed->source != nullptr) {
-    frame.has_secret |= MayHoldSecret(*frame.executed->source);
+  const bool is_prepared = frame.executed != nullptr && frame.executed->statement() != nullptr;
+  RedactOptions options = RedactOptionsFor(in_secret_code);
+  SecretInputs of_prepared;
+  if (is_prepared) {
+    of_prepared = Redact(OwnTextOf(*frame.executed), options).inputs;
+    options.executed = &of_prepared;
   }
-  frame.statement.text = frame.has_secret ? WithoutStrings(text) : text;
+  SetText(OwnTextOf(*call->statement), options);
   const Portal* const portal = call->portal;
   if (portal != nullptr && (portal->ended || portal->execution != nullptr)) co_return SqlStatus();
   frame.has_literals = call->statement->shared != nullptr;
-  const bool is_prepared = frame.executed != nullptr && frame.executed->statement() != nullptr;
   frame.changed = NameOfChanged(*(is_prepared ? frame.executed->statement() : tree));
   frame.own = ClassifyStatement(*tree, tag);
   frame.awaits_plan = IsAuditedByItsPlan(tree->kind);
@@ -238,8 +242,9 @@ Task<SqlStatus> Auditor::RecordPlan(const PlannedStatement* plan,
   if (frames_.empty()) co_return SqlStatus();
   Frame& frame = frames_.back();
   if (const PreparedPtr executed = std::exchange(frame.executed, nullptr)) {
-    const std::string text = OwnTextOf(*executed);
-    frame.statement.text = frame.has_secret ? WithoutStrings(text) : text;
+    const bool in_secret_code = frames_.size() > 1 && frames_[frames_.size() - 2].in_secret_code;
+    SetText(OwnTextOf(*executed), RedactOptionsFor(in_secret_code));
+    frame.variables = nullptr;
     frame.has_written = false;
   }
   if (!frame.has_literals) SetParameters(plan->parameters, *parameters);
@@ -343,14 +348,59 @@ Task<SqlResult<std::string>> Auditor::FullName(DescriptorId schema, std::string 
   co_return JoinedName(schema_name, name);
 }
 
+void Auditor::NoteCode(const Routine& routine) {
+  if (frames_.empty()) return;
+  Frame& frame = frames_.back();
+  if (frame.in_secret_code || !frame.examined.insert(routine.oid).second) return;
+  frame.in_secret_code = HandlesSecrets(routine.source) || HandlesSecrets(routine.body.bytes());
+}
+
+RedactOptions Auditor::RedactOptionsFor(bool in_secret_code) const {
+  RedactOptions options{.keeps_other_values = true, .hides_results = in_secret_code};
+  if (in_secret_code) {
+    options.is_known_secret = [this](const std::string& value) { return IsKnownSecret(value); };
+  }
+  return options;
+}
+
+bool Auditor::IsKnownSecret(const std::string& value) const {
+  // A short secret occurs in other values by chance, and a bulk insert has too many to search for.
+  constexpr size_t kPartBytesMin = 6;
+  constexpr size_t kPartsMax = 16;
+  const auto is_part = [&](const std::string& secret) {
+    return secret.size() >= kPartBytesMin && value.find(secret) != std::string::npos;
+  };
+  return std::ranges::any_of(frames_, [&](const Frame& one) {
+    const std::set<std::string>& secrets = one.secret_values;
+    return secrets.contains(value) ||
+           (secrets.size() <= kPartsMax && std::ranges::any_of(secrets, is_part));
+  });
+}
+
+void Auditor::SetText(std::string_view text, const RedactOptions& options) {
+  Frame& frame = frames_.back();
+  Redaction redaction = Redact(text, options);
+  frame.statement.text = std::move(redaction.text);
+  frame.secret_inputs = std::move(redaction.inputs);
+  frame.secret_values.merge(redaction.values);
+  frame.in_secret_code = frame.in_secret_code || redaction.has_secret;
+}
+
 void Auditor::SetParameters(const std::vector<Type>& types, const std::vector<Datum>& values) {
   Frame& frame = frames_.back();
-  if (!frame.settings.log_parameter) return;
+  if (!frame.settings.log_parameter && !frame.in_secret_code) return;
   frame.statement.parameters.clear();
   for (size_t i = 0; i < std::min(types.size(), values.size()); ++i) {
     std::optional<std::string>& text = frame.statement.parameters.emplace_back();
     if (values[i].is_null()) continue;
-    text = frame.has_secret ? kRedacted : TextForMessage(types[i], values[i]);
+    const SecretInputs& secret = frame.secret_inputs;
+    const bool is_secret = frame.variables == nullptr
+                               ? secret.parameters.contains(static_cast<int>(i) + 1)
+                               : frame.variables->IsAmong(i, secret.parameters, secret.names);
+    if (!is_secret && !frame.settings.log_parameter) continue;
+    text = TextForMessage(types[i], values[i]);
+    if (is_secret) frame.secret_values.insert(*text);
+    if (IsKnownSecret(*text) || IsSecretText(*text)) text = kRedacted;
   }
 }
 

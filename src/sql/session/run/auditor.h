@@ -18,6 +18,7 @@
 
 #include "sql/audit/classify.h"
 #include "sql/audit/relations.h"
+#include "sql/redact/redact.h"
 #include "sql/session/plans/session_catalog.h"
 #include "sql/session/run/statement_call.h"
 #include "sql/session/state/lookups/initial_settings_reader.h"
@@ -48,6 +49,8 @@ class Auditor {
   Task<SqlStatus> RecordCopyFrom(TablePtr table);
   // Once for each function and statement.
   Task<SqlStatus> RecordCall(RoutinePtr routines, DescriptorId oid);
+  // Before the statements of a function run.
+  void NoteCode(const Routine& routine);
   void NoteRows(int64_t rows) {
     if (!frames_.empty()) frames_.back().statement.rows = rows;
   }
@@ -67,8 +70,13 @@ class Auditor {
     AuditSettings settings;  // as of its start, so that it cannot turn its own entries off
     AuditEntry own;          // by its syntax
     AuditedStatement statement;
-    PreparedPtr executed;       // what its EXECUTE names
-    bool has_secret = false;    // also if a statement around it has
+    PreparedPtr executed;  // what its EXECUTE names
+    SecretInputs secret_inputs;
+    std::set<std::string> secret_values;  // which it may pass on to the functions that it calls
+    const StatementVariables* variables = nullptr;
+    // It, a function that it has called, or a statement around it handles secrets.
+    bool in_secret_code = false;
+    std::set<DescriptorId> examined;  // the functions that NoteCode has seen
     bool has_literals = false;  // its plan has parameters in place of the constants of its text
     bool awaits_plan = false;   // `own` is written only if it fails before it has a plan
     bool has_plan = false;
@@ -86,6 +94,10 @@ class Auditor {
   Task<SqlStatus> RecordRelations(AuditEntry whole, std::vector<AuditedRelation> uses,
                                   std::vector<Dependency> dependencies);
   Task<SqlResult<std::string>> FullName(DescriptorId schema, std::string name);
+  RedactOptions RedactOptionsFor(bool in_secret_code) const;
+  // Whether a running statement uses the value as a secret.
+  bool IsKnownSecret(const std::string& value) const;
+  void SetText(std::string_view text, const RedactOptions& options);
   void SetParameters(const std::vector<Type>& types, const std::vector<Datum>& values);
   void Add(AuditEntry entry);
   void Write(const AuditEntry& entry, Frame* frame);

@@ -1,14 +1,16 @@
 #include "sql/session/run/statement_monitor.h"
 
 #include <algorithm>
+#include <vector>
 
+#include "absl/strings/str_join.h"
 #include "base/logging/entry.h"
 #include "base/utf8.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/process_id.h"
 #include "sql/activity/statement_samples.h"
-#include "sql/audit/entry.h"
 #include "sql/plan/explain.h"
+#include "sql/redact/redact.h"
 #include "sql/services/plan_cache.h"
 #include "sql/types/datetime/epoch.h"
 
@@ -43,6 +45,14 @@ StatementCounts* StatementMonitor::CountsOf(PreparedStatement* statement) {
   }
   while (!text.empty() && (text.back() == ';' || text.back() == ' ' || text.back() == '\n')) {
     text.remove_suffix(1);
+  }
+  // Statistics drop all constants, but the value of a setting may be a word.
+  using enum ast::StatementKind;
+  const ast::StatementKind kind = statement->statement()->kind;
+  std::string redacted;
+  if (kind == kSet || kind == kAlterSetting || kind == kAlterSystem) {
+    redacted = Redact(text).text;
+    text = redacted;
   }
   counts = services_.statement_stats->Find(user, state_.database().id, text);
   if (!statement->cache_key.empty()) {
@@ -136,24 +146,22 @@ void StatementMonitor::NotePlan(const PlanPtr& plan, const kv::TxnCosts& before,
 void StatementMonitor::LogIfSlow(const std::string& text, int64_t began) {
   const PlanPtr plan = std::exchange(logged_plan_, nullptr);
   constexpr size_t kTextBytesMax = 8192;
+  constexpr size_t kParsedBytesMax = size_t{256} << 10;
   constexpr int64_t kMicrosPerMs = 1000;
   const int64_t limit_ms = state_.settings().log_min_duration_ms();
   if (limit_ms < 0) return;
   const int64_t micros = state_.Now() - began;
   if (micros < limit_ms * kMicrosPerMs || !LogEnabled(LogLevel::kInfo)) return;
-  std::string steps;
-  if (plan != nullptr) {
-    for (const std::string& step : Explain(*plan, ExplainOptions())) {
-      steps +=
-          (steps.empty() ? "" : " | ") + WithOwnNames(step, state_.types(), MarkerContext::kSql);
-    }
-  }
-  std::string line(BeforePassword(text));
-  if (MayHoldSecret(text) || MayHoldSecret(steps)) {
-    line = WithoutStrings(line);
-    steps = WithoutStrings(steps);
-  }
-  line.resize(utf8::Truncate(line, kTextBytesMax).size());
+  std::vector<std::string> lines;
+  if (plan != nullptr) lines = Explain(*plan, ExplainOptions());
+  for (std::string& step : lines) step = WithOwnNames(step, state_.types(), MarkerContext::kSql);
+  // A view or an inlined function may pass a value of the text to a secret's place.
+  const bool is_suspect = std::ranges::any_of(lines, MentionsSecret);
+  const Redaction redaction =
+      Redact(text, {.is_suspect = is_suspect, .bytes_max = kParsedBytesMax});
+  const std::string steps =
+      absl::StrJoin(RedactPlan(std::move(lines), redaction.has_secret), " | ");
+  std::string line(utf8::Truncate(redaction.text, kTextBytesMax));
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   const SessionOptions& session = state_.options();
   const std::string& database = state_.database().name;

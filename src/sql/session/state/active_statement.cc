@@ -6,8 +6,8 @@
 
 #include "base/checksum.h"
 #include "base/utf8.h"
-#include "sql/activity/activity.h"
 #include "sql/parser/constants.h"
+#include "sql/redact/redact.h"
 
 namespace steno::sql {
 
@@ -17,7 +17,7 @@ std::string ActiveStatement::Describe() const {
   std::string_view text = *text_;
   text = text.substr(0, text.find_last_not_of("; \n") + 1);
   const std::string normalized = WithoutConstants(text);
-  std::string line(BeforePassword(utf8::Truncate(normalized, kLoggedBytesMax)));
+  std::string line(utf8::Truncate(BeforeSecretRemarks(normalized), kLoggedBytesMax));
   std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
   return fmt::format("fingerprint={} statement={}",
                      static_cast<int64_t>(Checksum(WithoutComments(normalized))), line);

@@ -1,58 +1,72 @@
 #include "auth/brake.h"
 
 #include <algorithm>
+#include <functional>
 
 namespace steno::auth {
 namespace {
 
 constexpr int64_t kFirstNs = 100'000'000;
 constexpr int64_t kPauseNsMax = 5'000'000'000;
-// Clients give up, and so does the time for a handshake.
-constexpr int64_t kWaitNsMax = 8'000'000'000;
+// Clients with the right password wait this long too, even if nobody is in the queue.
+constexpr int64_t kAloneNsMax = 1'000'000'000;
+constexpr int64_t kBetweenTurnsNs = 100'000'000;
 constexpr int64_t kForgetNs = 3'600'000'000'000;
 constexpr int kDoublingsMax = 16;
 
 }  // namespace
 
-std::optional<int64_t> Brake::Enter(std::string_view who, int64_t now_ns) {
+Brake::Pause Brake::Enter(std::string_view who, int64_t now_ns) {
   const auto found = entries_.find(who);
-  if (found == entries_.end()) return 0;
+  if (found == entries_.end()) return {};
   Entry& entry = found->second;
-  if (now_ns - entry.failed_ns > kForgetNs) {
-    entries_.erase(found);
-    return 0;
-  }
-  const int64_t pause =
-      std::min(kPauseNsMax, kFirstNs << std::min(entry.failures - 1, kDoublingsMax));
-  const int64_t at = std::max(now_ns, entry.free_ns) + pause;
-  if (at - now_ns > kWaitNsMax) return std::nullopt;
-  entry.free_ns = at;
-  return at - now_ns;
+  if (now_ns - entry.failed_ns > kForgetNs) entry.failures = 0;
+  if (entry.failures == 0) return {};
+  const int64_t pause = std::min(kPauseNsMax, kFirstNs << (entry.failures - 1));
+  const int64_t wait = std::clamp(entry.turn_ns + kBetweenTurnsNs - now_ns,
+                                  std::min(pause, kAloneNsMax), kPauseNsMax);
+  entry.turn_ns = now_ns + wait;
+  return {wait, std::max<int64_t>(pause - wait, 0)};
+}
+
+bool Brake::HasSucceededSince(std::string_view who, int64_t since_ns) const {
+  const auto found = succeeded_ns_.find(who);
+  return found != succeeded_ns_.end() && found->second > since_ns;
+}
+
+bool Brake::TryCheck(std::string_view who, std::string_view verifier, int64_t now_ns) {
+  if (succeeded_ns_.contains(who)) return true;
+  Entry& entry = EntryOf(who);
+  const size_t hash = std::hash<std::string_view>()(verifier);
+  if (entry.verifier != hash || entry.paid_ns < now_ns) entry.paid_ns = now_ns;
+  entry.verifier = hash;
+  if (entry.paid_ns - now_ns > (kAllowance - 1) * kPauseNsMax) return false;
+  entry.paid_ns += kPauseNsMax;
+  return true;
 }
 
 void Brake::Fail(std::string_view who, int64_t now_ns) {
-  if (!entries_.contains(who)) MakeRoom(now_ns);
-  Entry& entry = entries_[std::string(who)];
-  if (entry.failures++ == 0) entry.episode = ++episodes_;
+  Entry& entry = EntryOf(who);
+  entry.failures = std::min(entry.failures + 1, kDoublingsMax + 1);
   entry.failed_ns = now_ns;
 }
 
-void Brake::Succeed(std::string_view who) {
+void Brake::Succeed(std::string_view who, int64_t now_ns) {
   if (const auto found = entries_.find(who); found != entries_.end()) entries_.erase(found);
+  succeeded_ns_[std::string(who)] = now_ns;
+  if (succeeded_ns_.size() <= entries_max_) return;
+  succeeded_ns_.erase(
+      std::ranges::min_element(succeeded_ns_, {}, [](const auto& one) { return one.second; }));
 }
 
-uint64_t Brake::Episode(std::string_view who) const {
-  const auto found = entries_.find(who);
-  return found == entries_.end() ? 0 : found->second.episode;
-}
-
-void Brake::MakeRoom(int64_t now_ns) {
-  if (entries_.size() < entries_max_) return;
-  std::erase_if(entries_,
-                [&](const auto& one) { return now_ns - one.second.failed_ns > kForgetNs; });
-  if (entries_.size() < entries_max_) return;
-  entries_.erase(
-      std::ranges::min_element(entries_, {}, [](const auto& one) { return one.second.failed_ns; }));
+Brake::Entry& Brake::EntryOf(std::string_view who) {
+  if (entries_.size() >= entries_max_ && !entries_.contains(who)) {
+    // Failures under other names must not push out the entry of a guesser.
+    entries_.erase(std::ranges::min_element(entries_, {}, [](const auto& one) {
+      return std::max(one.second.failed_ns, one.second.paid_ns);
+    }));
+  }
+  return entries_[std::string(who)];
 }
 
 }  // namespace steno::auth

@@ -1,10 +1,12 @@
-// Brake: makes guessing of passwords slow, without locking anybody out.
+// Brake: slows the guessing of passwords. `who` is always an address with a role.
 //
-// Each failure of a role from an address makes the next attempt of the same wait: 0.1 s, then twice
-// as long, up to 5 s; attempts at once wait one after the other, and those that would wait for too
-// long get no turn. A right password ends it for all that wait, and so does an hour. From other
-// addresses the role is as fast as ever. What is remembered is bounded: the oldest failures go
-// first.
+// A guesser, a client with an old password and one with the right password look alike until their
+// password is checked. So any limit on checks can refuse a right password, and the brake has two
+// stages:
+//
+//   - After a failure, attempts wait and then are checked one after the other. Nobody is refused.
+//   - If `who` has never had the right password, it gets kAllowance checks, and then one in 5 s,
+//     however many run in parallel. Clients with an old password have had the right one before.
 //
 // Times are monotonic nanoseconds. Thread-compatible.
 #pragma once
@@ -12,7 +14,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,30 +21,40 @@ namespace steno::auth {
 
 class Brake {
  public:
+  static constexpr int64_t kAllowance = 500;
+
+  // Together at most 5 s, so that no client times out.
+  struct Pause {
+    // It keeps a guesser from taking a late answer for a refusal.
+    int64_t before_check_ns = 0;
+    int64_t before_refusal_ns = 0;
+  };
+
   explicit Brake(size_t entries_max = 10'000) : entries_max_(entries_max) {}
 
-  // How long an attempt has to wait before its password is looked at. nullopt: too many wait.
-  // `who`: address and role.
-  std::optional<int64_t> Enter(std::string_view who, int64_t now_ns);
+  // Call it once the client has committed itself to a password.
+  Pause Enter(std::string_view who, int64_t now_ns);
+  // An attempt stops waiting if this becomes true.
+  bool HasSucceededSince(std::string_view who, int64_t since_ns) const;
+  // Returns false if the password must not be checked. Otherwise the check counts as a failure,
+  // until Succeed. `verifier` identifies the role's password: a new one renews the allowance.
+  bool TryCheck(std::string_view who, std::string_view verifier, int64_t now_ns);
   void Fail(std::string_view who, int64_t now_ns);
-  void Succeed(std::string_view who);
-  // Changes when the throttling of `who` ends. An attempt that waits, or got no turn, enters again
-  // then.
-  uint64_t Episode(std::string_view who) const;
-  size_t size() const { return entries_.size(); }
+  void Succeed(std::string_view who, int64_t now_ns);
 
  private:
   struct Entry {
-    uint64_t episode = 0;
     int failures = 0;
     int64_t failed_ns = 0;
-    int64_t free_ns = 0;  // when the next attempt may be looked at
+    int64_t turn_ns = 0;  // of the last attempt in the queue
+    int64_t paid_ns = 0;  // when the allowance is whole again
+    size_t verifier = 0;
   };
-  void MakeRoom(int64_t now_ns);
+  Entry& EntryOf(std::string_view who);
 
   const size_t entries_max_;
-  uint64_t episodes_ = 0;
   std::map<std::string, Entry, std::less<>> entries_;
+  std::map<std::string, int64_t, std::less<>> succeeded_ns_;
 };
 
 }  // namespace steno::auth

@@ -6,7 +6,8 @@
 //   login password=P   what a client sends as its last message that has this password
 //   verifier password=P salt=S           the text in the catalog
 //   prepare P          the password as it is reckoned with
-//   enter WHO at=MS    what the brake says;  fail WHO at=MS;  succeed WHO
+//   enter WHO at=MS    what the brake says;  fail WHO at=MS;  succeed WHO at=MS
+//   check WHO at=MS times=N [salt=S]     how many checks it allows
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -34,15 +35,19 @@ class ScramRunner : public datadriven::Runner {
     }
     if (c.name == "prepare") return absl::Utf8SafeCHexEscape(Prepare(c.Word(0))) + "\n";
     if (c.name == "enter") {
-      const auto wait = brake_.Enter(c.Word(0), c.IntArg("at") * kNsPerMs);
-      return wait.has_value() ? fmt::format("{} ms\n", *wait / kNsPerMs) : "too many\n";
+      const Brake::Pause pause = brake_.Enter(c.Word(0), c.IntArg("at") * kNsPerMs);
+      const std::string more =
+          fmt::format(", {} ms more if wrong", pause.before_refusal_ns / kNsPerMs);
+      return fmt::format("{} ms{}\n", pause.before_check_ns / kNsPerMs,
+                         pause.before_refusal_ns > 0 ? more : "");
     }
+    if (c.name == "check") return CountChecks(c);
     if (c.name == "fail") {
       brake_.Fail(c.Word(0), c.IntArg("at") * kNsPerMs);
       return "";
     }
     if (c.name == "succeed") {
-      brake_.Succeed(c.Word(0));
+      brake_.Succeed(c.Word(0), c.IntArg("at") * kNsPerMs);
       return "";
     }
     return c.Unknown();
@@ -62,6 +67,14 @@ class ScramRunner : public datadriven::Runner {
     iterations_ = options.verifier.iterations;
     server_ = std::make_unique<ScramServer>(std::move(options));
     return "";
+  }
+
+  std::string CountChecks(const datadriven::Command& c) {
+    int allowed = 0;
+    for (int64_t i = 0; i < c.IntArg("times"); ++i) {
+      if (brake_.TryCheck(c.Word(0), c.Arg("salt", ""), c.IntArg("at") * kNsPerMs)) ++allowed;
+    }
+    return fmt::format("{} allowed\n", allowed);
   }
 
   static std::string Answer(const ScramAnswer& answer, std::string* text) {

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "absl/strings/ascii.h"
+
 namespace steno::console {
 namespace {
 
@@ -42,7 +44,8 @@ std::string MakeBundle(monitor::Tables tables, int64_t now_s) {
   // The rest of a DDL statement may have comments, or labels of an enum.
   for (monitor::TextRow& event : tables["events"]) {
     std::string& detail = event[3];
-    if (event[2] == "ddl") detail = detail.substr(0, detail.find_first_of(" \t\r\n/-"));
+    if (event[2] == "ddl")
+      detail.erase(std::ranges::find_if_not(detail, absl::ascii_isalpha), detail.end());
   }
   std::string tar;
   for (const std::string& name : BundleTables()) {

@@ -15,7 +15,6 @@
 #include "console/bundle.h"
 #include "console/pages.h"
 #include "console/visit.h"
-#include "login/rule_files.h"
 #include "sql/types/errors.h"
 #include "sql/types/sqlstate.h"
 #include "sql/types/type.h"
@@ -24,11 +23,6 @@ namespace steno::console {
 namespace {
 
 constexpr int64_t kSecretNsMax = 1'000'000'000;
-// SQL clients hash their password themselves. For a browser, one of the node's threads does.
-constexpr int kIterationsMax = 2'000'000;
-constexpr size_t kSaltBytesMax = 1024;
-// Checks with more than the default iterations, at a time.
-constexpr size_t kCostlyChecksMax = 2;
 
 constexpr std::string_view kBundlePath = "/debug/bundle";
 
@@ -107,14 +101,6 @@ bool Admits(const sql::LoginSecret& secret, const std::string& verifier) {
   return secret.why_not.empty() && auth::SameSecret(secret.verifier, verifier);
 }
 
-// Returns the identity in the login's token, or "" if the rule for its database refuses the token.
-Task<std::string> IdentityOfToken(login::RuleCheck check, const Login* login) {
-  const auto rules = co_await check.FindRules(login->database);
-  if (!rules.has_value() || !rules->front()->takes_token()) co_return "";
-  const auto identity = co_await check.CheckToken(rules->front(), login->bearer);
-  co_return identity.has_value() ? *identity : std::string();
-}
-
 // `detail` is the reason for a refusal, or the identity in an accepted token.
 void LogConsoleLogin(std::string_view user, std::string_view peer, bool is_refused,
                      std::string_view detail) {
@@ -155,8 +141,11 @@ Console::Console(ConsoleOptions options)
     : options_(std::move(options)),
       refused_(options_.registry->AddCounter("steno_console_login_failures_total",
                                              "Attempts to log in to the console that failed.")),
-      guard_(options_.rules, [this](std::string user) { return FindRoleSoon(std::move(user)); }),
-      sessions_(options_.sessions, &guard_) {}
+      guard_(options_.insecure ? nullptr : options_.authenticator,
+             [this](std::string user) { return FindRoleSoon(std::move(user)); }),
+      sessions_(options_.sessions, &guard_, &logins_) {
+  CHECK(options_.insecure || options_.authenticator != nullptr);
+}
 
 Console::~Console() = default;
 
@@ -205,8 +194,8 @@ Task<std::optional<Login>> Console::FindLogin(std::string id, std::string peer) 
     co_return std::nullopt;
   }
   // A rule for any database would not do: that database may not exist, and some pages open none.
-  const auto allowed = co_await guard_.Check(&*login, std::move(peer), login->database);
-  if (!allowed.has_value()) co_return std::nullopt;
+  const login::Decision decision = co_await guard_.Check(&*login, std::move(peer), login->database);
+  if (decision.denial.has_value()) co_return std::nullopt;
   co_return login;
 }
 
@@ -214,10 +203,10 @@ Task<bool> Console::MayDownloadBundle(const http::Request* request,
                                       const std::optional<Login>* login) {
   // With --insecure anyone can log in as root.
   if (options_.insecure || (login->has_value() && (*login)->user == "root")) co_return true;
-  if (request->certified_role != "root") co_return false;
+  const auth::Certificate certificate = request->certificate.value_or(auth::Certificate());
+  if (!auth::CheckRank(certificate, auth::Rank::kAdministrator).ok()) co_return false;
   // The command has only root's certificate, so a rule with any method admits it.
-  const auto methods = co_await guard_.FindMethods("root", request->peer);
-  co_return methods.has_value();
+  co_return co_await guard_.AdmitsRoot(request->peer);
 }
 
 Task<http::Response> Console::Bundle() {
@@ -245,6 +234,7 @@ void Console::Stop() {
     absl::MutexLock lock(&mu_);
     stopped_ = true;
   }
+  guard_.Stop();
   sessions_.CancelAll();
   while (scope_.size() > 0) absl::SleepFor(absl::Milliseconds(1));
 }
@@ -278,89 +268,13 @@ Task<bool> Console::IsLoggedIn(Login login) {
   co_return Admits(*secret, login.verifier);
 }
 
-absl::StatusOr<bool> Console::Matches(const std::string& user, const std::string& password,
-                                      const auth::Verifier& verifier) {
-  if (verifier.iterations > kIterationsMax || verifier.salt.size() > kSaltBytesMax) {
-    return absl::FailedPreconditionError(fmt::format(
-        "The console cannot check a password with more than {} iterations or {} bytes of salt.",
-        kIterationsMax, kSaltBytesMax));
-  }
-  const bool is_costly = verifier.iterations > auth::kIterations;
-  if (is_costly) {
-    absl::MutexLock lock(&mu_);
-    if (costly_checks_.size() >= kCostlyChecksMax || !costly_checks_.insert(user).second) {
-      return absl::UnavailableError("Other passwords are being checked. Try again.");
-    }
-  }
-  const auth::Verifier made =
-      auth::MakeVerifier(auth::Prepare(password), verifier.salt, verifier.iterations);
-  if (is_costly) {
-    absl::MutexLock lock(&mu_);
-    costly_checks_.erase(user);
-  }
-  return auth::SameSecret(made.stored_key, verifier.stored_key);
-}
-
-Task<std::optional<std::string>> Console::CheckPassword(std::string user, std::string password,
-                                                        std::string peer, std::string* why) {
-  const std::string who = HostOf(peer) + " " + user;
-  std::optional<int64_t> wait_ns;
-  {
-    absl::MutexLock lock(&mu_);
-    wait_ns = brake_.Enter(who, options_.clock->MonotonicNs());
-  }
-  if (!wait_ns.has_value()) co_return std::nullopt;
-  if (*wait_ns > 0) co_await Sleep(*wait_ns);
-  const auto secret = co_await options_.sessions->FindSecret(user);
-  if (!secret.has_value()) {
-    *why = secret.error().message;
-    co_return std::nullopt;
-  }
-  const auto verifier = auth::ParseVerifier(secret->verifier);
-  bool right = false;
-  if (verifier.has_value()) {
-    const absl::StatusOr<bool> matches = Matches(user, password, *verifier);
-    if (!matches.ok()) *why = std::string(matches.status().message());
-    right = matches.value_or(false) && secret->why_not.empty();
-  }
-  absl::MutexLock lock(&mu_);
-  if (right) {
-    brake_.Succeed(who);
-    co_return secret->verifier;
-  }
-  brake_.Fail(who, options_.clock->MonotonicNs());
-  co_return std::nullopt;
-}
-
-Task<bool> Console::Authenticate(Login* login, std::string secret, std::string peer,
-                                 std::string* why) {
-  const std::string shown = absl::CEscape(login->user);
-  const auto methods = co_await guard_.FindMethods(login->user, peer);
-  if (!methods.has_value()) {
-    if (MayLogRefusal()) {
-      LOG_INFO("console: the login rules refuse user={} reason={}", shown, methods.error().why);
-    }
-    *why = methods.error().error.message;
-    co_return false;
-  }
-  if (methods->token && auth::LooksLikeToken(secret)) {
-    login->bearer = secret;
-    const auto allowed = co_await guard_.Check(login, peer, std::nullopt);
-    if (allowed.has_value()) co_return true;
-    if (MayLogRefusal()) {
-      LOG_INFO("console: token refused user={} reason={}", shown, allowed.error().why);
-    }
-    login->bearer.clear();
-  }
-  if (!methods->password) {
-    *why = methods->token
-               ? "Wrong role name or token."
-               : "The login rules demand a client certificate, which the console cannot check.";
-    co_return false;
-  }
-  const auto verifier = co_await CheckPassword(login->user, std::move(secret), peer, why);
-  login->verifier = verifier.value_or("");
-  co_return verifier.has_value();
+Task<login::Decision> Console::Admit(Login* login, std::string secret, std::string peer) {
+  login::Decision decision = co_await guard_.LogIn(login, std::move(secret), peer);
+  if (decision.denial.has_value()) co_return decision;
+  const sql::SqlStatus found = co_await FindDatabase(login, peer);
+  if (!found.has_value()) co_return login::Decision{login::Denial{found.error(), ""}};
+  // The rule for that database may take another claim for the identity.
+  co_return co_await guard_.Check(login, std::move(peer), login->database);
 }
 
 Task<std::vector<std::string>> Console::DatabasesOf(std::string user, std::string peer) {
@@ -428,30 +342,20 @@ Task<void> Console::WatchPasswords() {
 Task<http::Response> Console::LogIn(http::Request request) {
   Login login{.user = FieldOf(request.body, "user"), .database = {}, .verifier = {}};
   login.user.resize(utf8::Truncate(login.user, sql::kNameLengthMax).size());
-  const std::string password = FieldOf(request.body, "password");
-  std::string why = "Wrong role name or password.";
-  bool right = options_.insecure;
-  if (!right) right = co_await Authenticate(&login, password, request.peer, &why);
-  if (right) {
-    // Whether it may come in at all.
-    const sql::SqlStatus found = co_await FindDatabase(&login, request.peer);
-    right = found.has_value();
-    if (!right) why = found.error().message;
-  }
-  std::string identity;
-  if (right && !login.bearer.empty()) {
-    login::RuleCheck check(options_.rules->Current(), {login.user, request.peer},
-                           [this](std::string user) { return FindRoleSoon(std::move(user)); });
-    identity = co_await IdentityOfToken(std::move(check), &login);
-    right = !identity.empty();
-  }
-  if (right || MayLogRefusal()) {
-    LogConsoleLogin(login.user, request.peer, /*is_refused=*/!right, right ? identity : why);
-  }
-  if (!right) {
+  const login::Decision decision =
+      co_await Admit(&login, FieldOf(request.body, "password"), request.peer);
+  if (decision.denial.has_value()) {
+    const auto& [error, why] = *decision.denial;
     refused_->Increment();
-    co_return LoginPage(why);
+    if (MayLogRefusal()) {
+      const bool adds_reason = !why.empty() && why != error.message;
+      LogConsoleLogin(login.user, request.peer, /*is_refused=*/true,
+                      adds_reason ? error.message + ": " + why : error.message);
+    }
+    const bool is_wrong = error.sqlstate == sql::sqlstate::kInvalidPassword;
+    co_return LoginPage(is_wrong ? "Wrong role name or password." : error.message);
   }
+  LogConsoleLogin(login.user, request.peer, /*is_refused=*/false, decision.identity);
   if (!login.verifier.empty()) {
     Executor* const executor = co_await CurrentExecutor{};
     absl::MutexLock lock(&mu_);

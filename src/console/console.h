@@ -12,28 +12,21 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
-#include "absl/status/statusor.h"
 #include "absl/synchronization/mutex.h"
-#include "auth/brake.h"
 #include "base/logging/line_limit.h"
 #include "base/metrics.h"
+#include "console/login_guard.h"
 #include "console/node_report.h"
 #include "console/queries.h"
-#include "console/rule_guard.h"
 #include "monitor/monitor.h"
 #include "net/http/server.h"
 #include "runtime/clock.h"
 #include "runtime/task.h"
 #include "sql/session/session.h"
-
-namespace steno::auth {
-struct Verifier;
-}
 
 namespace steno::console {
 
@@ -42,7 +35,7 @@ struct ConsoleOptions {
   sql::SessionFactory* sessions = nullptr;
   const Clock* clock = nullptr;
   metrics::Registry* registry = nullptr;
-  login::RuleFiles* rules = nullptr;
+  login::Authenticator* authenticator = nullptr;
   // Clients are taken for who they say they are, as on the SQL port.
   bool insecure = false;
   // Whether the node is meant by that name, without a port: others may lead a browser here.
@@ -63,17 +56,11 @@ class Console {
 
  private:
   Task<http::Response> LogIn(http::Request request);
-  // Checks a password or token, as the rules demand, and records it in `login`. May set `why`.
-  Task<bool> Authenticate(Login* login, std::string secret, std::string peer, std::string* why);
+  // Checks a password or token, and finds a database that the role may use.
+  Task<login::Decision> Admit(Login* login, std::string secret, std::string peer);
   // Returns the request's login, if its password and the rules still allow it.
   Task<std::optional<Login>> FindLogin(std::string id, std::string peer);
   Task<bool> MayDownloadBundle(const http::Request* request, const std::optional<Login>* login);
-  // Gives the verifier that the password is right by. Where none can be checked, `why` says so.
-  Task<std::optional<std::string>> CheckPassword(std::string user, std::string password,
-                                                 std::string peer, std::string* why);
-  // Fails instead of computing if the verifier, which a role can choose, would take too much.
-  absl::StatusOr<bool> Matches(const std::string& user, const std::string& password,
-                               const auth::Verifier& verifier) ABSL_LOCKS_EXCLUDED(mu_);
   // The login with a database that the user may connect to; an error where there is none.
   Task<sql::SqlStatus> FindDatabase(Login* login, std::string peer);
   // Returns the databases that `user` has the privilege to connect to.
@@ -95,11 +82,9 @@ class Console {
   metrics::Counter* const refused_;
   LineLimit refusal_lines_{"console: refused logins"};
   Logins logins_;
-  RuleGuard guard_;
+  LoginGuard guard_;
   QuerySessions sessions_;
   absl::Mutex mu_;
-  auth::Brake brake_ ABSL_GUARDED_BY(mu_);
-  std::set<std::string> costly_checks_ ABSL_GUARDED_BY(mu_);  // by role
   bool watches_passwords_ ABSL_GUARDED_BY(mu_) = false;
   bool stopped_ ABSL_GUARDED_BY(mu_) = false;
   TaskScope scope_;

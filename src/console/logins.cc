@@ -22,10 +22,14 @@ std::string Logins::Begin(Login login, int64_t now_ns) {
   std::string id = NewSecret();
   absl::MutexLock lock(&mu_);
   std::erase_if(all_, [now_ns](const auto& entry) { return entry.second.ends_ns <= now_ns; });
-  if (all_.size() >= kLoginsMax) {
-    all_.erase(
-        std::ranges::min_element(all_, {}, [](const auto& entry) { return entry.second.ends_ns; }));
+  size_t count = 0;
+  auto oldest = all_.end();
+  for (auto it = all_.begin(); it != all_.end(); ++it) {
+    if (it->second.user != login.user) continue;
+    if (count++ == 0 || it->second.ends_ns < oldest->second.ends_ns) oldest = it;
   }
+  if (count >= kLoginsPerRoleMax) all_.erase(oldest);
+  login.id = id;
   login.token = NewSecret();
   login.ends_ns = now_ns + kHours * kHourNs;
   all_[id] = std::move(login);

@@ -24,12 +24,14 @@ struct Login {
   std::string token = {};  // what this user's forms carry, and nobody else knows
   int64_t ends_ns = 0;
   std::string bearer = {};  // the JWT that it was made with, in place of a password
+  std::string id = {};      // in its cookie
 };
 
 class Logins {
  public:
   static constexpr int64_t kHours = 8;
-  static constexpr size_t kLoginsMax = 1000;  // beyond, the oldest ends
+  // Beyond it, the role's oldest login ends. No role can end those of another.
+  static constexpr size_t kLoginsPerRoleMax = 100;
 
   // Gives what names it from now on. Sets what has a default.
   std::string Begin(Login login, int64_t now_ns) ABSL_LOCKS_EXCLUDED(mu_);

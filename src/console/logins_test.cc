@@ -21,14 +21,16 @@ TEST(Logins, EndByTimeOrByHand) {
   EXPECT_FALSE(logins.Find(bob, 5).has_value());
 }
 
-TEST(Logins, AreBounded) {
+TEST(Logins, AreBoundedForEachRole) {
   Logins logins;
+  const std::string root = logins.Begin({.user = "root"}, -1);
   const std::string first = logins.Begin({.user = "ann"}, 0);
   std::set<std::string> ids;
-  for (size_t i = 1; i <= Logins::kLoginsMax; ++i) {
+  for (size_t i = 1; i <= Logins::kLoginsPerRoleMax; ++i) {
     ids.insert(logins.Begin({.user = "ann"}, static_cast<int64_t>(i)));
   }
-  EXPECT_EQ(ids.size(), Logins::kLoginsMax);
+  EXPECT_EQ(ids.size(), Logins::kLoginsPerRoleMax);
+  EXPECT_TRUE(logins.Find(root, 5).has_value());
   EXPECT_FALSE(logins.Find(first, 5).has_value());
   for (const std::string& id : ids) EXPECT_TRUE(logins.Find(id, 5).has_value());
 }

@@ -3,9 +3,10 @@
 #include <utility>
 
 #include "absl/strings/str_replace.h"
-#include "console/rule_guard.h"
+#include "console/login_guard.h"
 #include "sql/activity/process_id.h"
 #include "sql/settings/tool_settings.h"
+#include "sql/types/errors.h"
 #include "sql/types/io.h"
 
 namespace steno::console {
@@ -65,19 +66,21 @@ Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::Open(const Login* 
                                                                    std::string peer) {
   // The rules must see the database that the session would default to.
   if (database.empty()) database = login->user;
-  const auto allowed = co_await guard_->Check(login, peer, database);
-  if (!allowed.has_value()) co_return allowed.error().error;
-  co_return co_await OpenAs(login->user, std::move(database), std::move(peer));
+  const login::Decision decision = co_await guard_->Check(login, peer, database);
+  if (decision.denial.has_value()) co_return decision.denial->error;
+  sql::SessionOptions options{
+      .user = login->user, .database = std::move(database), .client_address = std::move(peer)};
+  options.system_user = login::SystemUserOf(decision, {login->user, options.client_address});
+  co_return co_await OpenWith(std::move(options), login->id);
 }
 
-Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::OpenAs(std::string user,
-                                                                     std::string database,
-                                                                     std::string peer) {
-  constexpr uint32_t kOwnSessions = sql::kFirstWorkerSession - sql::kClientSessionsMax - 1;
-  const uint32_t number = sql::kClientSessionsMax + 1 + next_number_++ % kOwnSessions;
-  sql::SessionOptions options;
-  options.user = std::move(user);
-  options.database = std::move(database);
+Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::OpenWith(sql::SessionOptions options,
+                                                                       std::string login_id) {
+  const std::optional<uint32_t> reserved = Reserve();
+  if (!reserved.has_value()) {
+    co_return sql::errors::Make(sql::sqlstate::kTooManyConnections, "too many console sessions");
+  }
+  const uint32_t number = *reserved;
   for (const auto& [name, value] : sql::kToolSettings) options.settings.emplace(name, value);
   for (const auto& [name, value] :
        {sql::kNoTransactionTimeout, sql::kBuiltInNamesOnly, sql::kRunAsOwner}) {
@@ -87,34 +90,64 @@ Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::OpenAs(std::string
   // A page that takes longer helps nobody.
   options.settings["statement_timeout"] = "5s";
   options.process_id = static_cast<int32_t>(sessions_->ProcessIdBase() | number);
-  options.client_address = std::move(peer);
+  options.terminate = [this, number, login_id] {
+    logins_->End(login_id);
+    Terminate(number);
+  };
   auto session = co_await sessions_->Open(std::move(options));
-  if (!session.has_value()) co_return session.error();
-  auto queries = std::make_unique<Queries>(*std::move(session));
-  Register(queries.get());
+  if (!session.has_value()) {
+    Release(number);
+    co_return session.error();
+  }
+  auto queries = std::make_unique<Queries>(*std::move(session), number);
+  Register(number, queries.get());
   co_return std::move(queries);
 }
 
 Task<void> QuerySessions::Close(std::unique_ptr<Queries> queries) {
-  Unregister(queries.get());
+  const uint32_t number = queries->number();
+  Register(number, nullptr);
   co_await queries->Close();
+  queries.reset();
+  Release(number);
 }
 
-void QuerySessions::Register(Queries* queries) {
+std::optional<uint32_t> QuerySessions::Reserve() {
+  constexpr uint32_t kOwnSessions = sql::kFirstWorkerSession - sql::kClientSessionsMax - 1;
   absl::MutexLock lock(&mu_);
-  open_.insert(queries);
-  if (cancelled_) queries->Cancel();
+  while (open_.size() < kOwnSessions) {
+    const uint32_t number = sql::kClientSessionsMax + 1 + next_number_++ % kOwnSessions;
+    if (open_.emplace(number, Entry()).second) return number;
+  }
+  return std::nullopt;
 }
 
-void QuerySessions::Unregister(Queries* queries) {
+void QuerySessions::Release(uint32_t number) {
   absl::MutexLock lock(&mu_);
-  open_.erase(queries);
+  open_.erase(number);
+}
+
+void QuerySessions::Register(uint32_t number, Queries* queries) {
+  absl::MutexLock lock(&mu_);
+  Entry& entry = open_.at(number);
+  entry.queries = queries;
+  if (queries != nullptr && (cancelled_ || entry.is_terminated)) queries->Cancel();
+}
+
+void QuerySessions::Terminate(uint32_t number) {
+  absl::MutexLock lock(&mu_);
+  const auto found = open_.find(number);
+  if (found == open_.end()) return;
+  found->second.is_terminated = true;
+  if (found->second.queries != nullptr) found->second.queries->Cancel();
 }
 
 void QuerySessions::CancelAll() {
   absl::MutexLock lock(&mu_);
   cancelled_ = true;
-  for (Queries* queries : open_) queries->Cancel();
+  for (const auto& [number, entry] : open_) {
+    if (entry.queries != nullptr) entry.queries->Cancel();
+  }
 }
 
 std::string SqlLiteral(const std::string& text) {
@@ -129,7 +162,7 @@ void Queries::Cancel() {
 Task<Result> Queries::Run(std::string sql, size_t rows_max) {
   Result result;
   if (cancelled_.load()) {
-    result.error = "the node is shutting down";
+    result.error = "the session was terminated";
     co_return result;
   }
   Collector collector(session_.get(), rows_max, &result);

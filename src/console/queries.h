@@ -3,9 +3,9 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -17,7 +17,7 @@
 
 namespace steno::console {
 
-class RuleGuard;
+class LoginGuard;
 
 struct Result {
   std::vector<std::string> columns;
@@ -30,7 +30,11 @@ struct Result {
 
 class Queries {
  public:
-  explicit Queries(std::unique_ptr<sql::Session> session) : session_(std::move(session)) {}
+  Queries(std::unique_ptr<sql::Session> session, uint32_t number)
+      : session_(std::move(session)), number_(number) {}
+
+  // The part of its process id that counts the sessions of the node.
+  uint32_t number() const { return number_; }
 
   // A page is for people: rows beyond `rows_max` are cut off.
   Task<Result> Run(std::string sql, size_t rows_max = 500);
@@ -40,15 +44,17 @@ class Queries {
 
  private:
   const std::unique_ptr<sql::Session> session_;
+  const uint32_t number_;
   std::atomic<bool> cancelled_ = false;
 };
 
-// The console's own sessions, which end early when the node stops. Thread-safe.
+// The console's own sessions, which end early when the node stops. pg_terminate_backend() ends one
+// with its login. Thread-safe.
 class QuerySessions {
  public:
-  // Both outlive it.
-  QuerySessions(sql::SessionFactory* sessions, RuleGuard* guard)
-      : sessions_(sessions), guard_(guard) {}
+  // All outlive it.
+  QuerySessions(sql::SessionFactory* sessions, LoginGuard* guard, Logins* logins)
+      : sessions_(sessions), guard_(guard), logins_(logins) {}
 
   // Fails if the login rules do not allow the database. The caller must pass the result to Close.
   Task<sql::SqlResult<std::unique_ptr<Queries>>> Open(const Login* login, std::string database,
@@ -56,23 +62,34 @@ class QuerySessions {
   // The same for the console's own queries, to which no rule applies.
   Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenAsRoot(std::string database,
                                                             std::string peer) {
-    return OpenAs("root", std::move(database), std::move(peer));
+    return OpenWith(
+        {.user = "root", .database = std::move(database), .client_address = std::move(peer)}, "");
   }
   Task<void> Close(std::unique_ptr<Queries> queries);
   // Also cancels the sessions that are opened later.
   void CancelAll() ABSL_LOCKS_EXCLUDED(mu_);
 
  private:
-  Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenAs(std::string user, std::string database,
-                                                        std::string peer);
-  void Register(Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
-  void Unregister(Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
+  struct Entry {
+    Queries* queries = nullptr;  // null while it opens or closes
+    bool is_terminated = false;
+  };
+
+  Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenWith(sql::SessionOptions options,
+                                                          std::string login_id);
+  // Returns a session number that is not in use, if there is one.
+  std::optional<uint32_t> Reserve() ABSL_LOCKS_EXCLUDED(mu_);
+  void Release(uint32_t number) ABSL_LOCKS_EXCLUDED(mu_);
+  // `queries` may be null.
+  void Register(uint32_t number, Queries* queries) ABSL_LOCKS_EXCLUDED(mu_);
+  void Terminate(uint32_t number) ABSL_LOCKS_EXCLUDED(mu_);
 
   sql::SessionFactory* const sessions_;
-  RuleGuard* const guard_;
-  std::atomic<uint32_t> next_number_ = 0;
+  LoginGuard* const guard_;
+  Logins* const logins_;
   absl::Mutex mu_;
-  std::set<Queries*> open_ ABSL_GUARDED_BY(mu_);
+  uint32_t next_number_ ABSL_GUARDED_BY(mu_) = 0;
+  std::map<uint32_t, Entry> open_ ABSL_GUARDED_BY(mu_);
   bool cancelled_ ABSL_GUARDED_BY(mu_) = false;
 };
 

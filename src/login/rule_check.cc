@@ -27,6 +27,10 @@ Denial DenyIdentity(sql::SqlError error, const auth::HbaRule& rule, const std::s
 
 }  // namespace
 
+sql::SqlError CertificateRefused(const std::string& user) {
+  return NotAuthorized(fmt::format("certificate authentication failed for user \"{}\"", user));
+}
+
 sql::SqlError TokenRefused(auth::HbaMethod method, const std::string& user) {
   return NotAuthorized(fmt::format("{} authentication failed for user \"{}\"",
                                    method == auth::HbaMethod::kOAuth ? "OAuth bearer" : "JWT",
@@ -82,14 +86,17 @@ Task<Result<void, Denial>> RuleCheck::CheckCertificate(const auth::HbaRule* rule
                      fmt::format("the rule in line {} needs a certificate", rule->line)};
   }
   if (rule->client_cert == auth::ClientCert::kValid) co_return Checked();
+  const std::string& name = client_.certificate->name;
+  // Like an issuer of tokens, another authority must not make a superuser by a name alone.
+  const bool is_like_token =
+      !client_.certificate->is_of_cluster && rule->method == auth::HbaMethod::kCertificate;
   Question maps = [&](const auth::RoleFacts* facts) {
-    return rules_->ident.Allows(rule->map, *client_.certificate, client_.user, facts);
+    return is_like_token ? rules_->ident.AllowsToken(rule->map, name, client_.user, facts)
+                         : rules_->ident.Allows(rule->map, name, client_.user, facts);
   };
   CO_ASSIGN_OR_RETURN(const bool is_allowed, co_await Decide(std::move(maps)));
   if (is_allowed) co_return Checked();
-  co_return DenyIdentity(
-      NotAuthorized(fmt::format("certificate authentication failed for user \"{}\"", client_.user)),
-      *rule, *client_.certificate);
+  co_return DenyIdentity(CertificateRefused(client_.user), *rule, name);
 }
 
 Task<Result<std::string, Denial>> RuleCheck::CheckToken(const auth::HbaRule* rule,

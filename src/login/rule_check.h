@@ -1,5 +1,4 @@
-// RuleCheck: applies the login rules to one client. The SQL port and the console both decide
-// through it; they differ only in how they obtain a password or a token.
+// RuleCheck: applies the login rules to one client, for Authenticator.
 //
 //   FindRules ─► reject, or no rule: refused
 //            └─► CheckCertificate ─► the rule's method: nothing more, a password, or CheckToken
@@ -14,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "auth/certificate.h"
 #include "auth/rules/hba_file.h"
 #include "base/result.h"
 #include "runtime/task.h"
@@ -25,13 +25,13 @@ struct RuleSet;
 
 struct Denial {
   sql::SqlError error;  // for the client
-  std::string why;      // for the log: one line, without secrets
+  std::string why;      // for the log: one line, without secrets; empty: it is no failed login
 };
 
 struct Client {
   std::string user;
-  std::string peer;                             // address and port
-  std::optional<std::string> certificate = {};  // the name in its verified certificate
+  std::string peer;  // address and port
+  std::optional<auth::Certificate> certificate = {};
 };
 
 class RuleCheck {
@@ -62,6 +62,7 @@ class RuleCheck {
   std::optional<auth::RoleFacts> facts_;
 };
 
+sql::SqlError CertificateRefused(const std::string& user);
 // The error for a missing or refused token. It does not say why.
 sql::SqlError TokenRefused(auth::HbaMethod method, const std::string& user);
 

@@ -20,6 +20,8 @@
 #include "kv/storage/file.h"
 #include "kv/storage/store_identity.h"
 #include "kv/store/messenger.h"
+#include "login/authenticator.h"
+#include "login/proxies.h"
 #include "login/rule_files.h"
 #include "net/etcd/server.h"
 #include "net/pgclient/connector.h"
@@ -164,6 +166,7 @@ absl::Status Server::Impl::Start() {
   }
   ASSIGN_OR_RETURN(login_rules_, login::RuleFiles::Load({options_.hba_file, options_.ident_file},
                                                         &clock_, &metrics_));
+  authenticator_ = std::make_unique<login::Authenticator>(login_rules_.get(), &sessions_, &clock_);
   ASSIGN_OR_RETURN(ports_.rpc, tcp::ParseHostPort(options_.listen));
   ASSIGN_OR_RETURN(ports_.sql, tcp::ParseHostPort(options_.sql));
   ASSIGN_OR_RETURN(ports_.http, tcp::ParseHostPort(options_.http));
@@ -288,17 +291,19 @@ absl::Status Server::Impl::ShareFiles() {
 }
 
 absl::Status Server::Impl::StartSql() {
+  ASSIGN_OR_RETURN(tcp::IsProxy is_proxy, login::ParseProxies(options_.sql_proxies));
   sql_server_ = std::make_unique<pgwire::Server>(
       pgwire::ServerOptions{.host = ports_.sql.host,
                             .port = ports_.sql.port,
                             .credentials = credentials_.get(),
-                            .rules = login_rules_.get(),
+                            .authenticator = authenticator_.get(),
                             .insecure = options_.insecure,
                             .connections_max = files_->connections,
                             .handshakes_max = files_->handshakes,
                             .queued_max = files_->queued_connections,
                             .login_executor = &threads_->logins,
-                            .crowd_executor = &threads_->crowd_logins},
+                            .crowd_executor = &threads_->crowd_logins,
+                            .is_proxy = std::move(is_proxy)},
       executor_.get(), &sessions_, &metrics_);
   RETURN_IF_ERROR(sql_server_->Start());
   ports_.sql.port = sql_server_->port();

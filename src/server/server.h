@@ -39,6 +39,9 @@ struct ServerOptions {
   // Login rules (login/rule_files.h). Empty: any role logs in by certificate or password.
   std::string hba_file;
   std::string ident_file;
+  // The networks of load balancers that use the PROXY protocol, separated by commas.
+  std::string sql_proxies;
+  std::string http_proxies;
   // Makes a new cluster of this node alone where the store is empty.
   bool init_if_empty = false;
   bool postgres_defaults = false;  // of such a cluster; see rpc::InitOptions

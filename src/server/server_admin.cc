@@ -11,6 +11,7 @@
 #include "console/console.h"
 #include "kv/api/id_counters.h"
 #include "kv/storage/store_identity.h"
+#include "login/proxies.h"
 #include "net/tcp/address.h"
 #include "net/tls/credentials.h"
 #include "server/budget/machine_budget.h"
@@ -356,13 +357,15 @@ bool Server::Impl::IsOwnHost(const std::string& host) const {
 }
 
 absl::Status Server::Impl::StartHttp() {
+  ASSIGN_OR_RETURN(tcp::IsProxy is_proxy, login::ParseProxies(options_.http_proxies));
   AddMetrics();
   http_server_ = std::make_unique<http::Server>(
       http::ServerOptions{.host = ports_.http.host,
                           .port = ports_.http.port,
                           .connections_max = files_->http_connections,
                           .credentials = credentials_.get(),
-                          .page_executor = executor_.get()},
+                          .page_executor = executor_.get(),
+                          .is_proxy = std::move(is_proxy)},
       &threads_->probes);
   http_server_->Handle("/health", http::HealthHandler([this] { return CheckHealth(); }));
   http_server_->Handle("/ready", http::HealthHandler([this] { return CheckReady(); }));
@@ -372,7 +375,7 @@ absl::Status Server::Impl::StartHttp() {
       .sessions = &sessions_,
       .clock = &clock_,
       .registry = &metrics_,
-      .rules = login_rules_.get(),
+      .authenticator = authenticator_.get(),
       .insecure = options_.insecure,
       .is_own_host = [this](const std::string& host) { return IsOwnHost(host); },
       .survey = [this] { return Survey(); },

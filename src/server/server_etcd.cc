@@ -9,18 +9,6 @@
 #include "server/threads.h"
 
 namespace steno::server {
-namespace {
-
-// Whoever has a node's certificate may do what root may.
-absl::Status Admit(const h2::Caller& caller) {
-  if (!caller.name.has_value() || caller.is_node || *caller.name == rpc::kAdministrator) {
-    return absl::OkStatus();
-  }
-  return absl::PermissionDeniedError(
-      "it takes the certificate of root: steno cert create-client root");
-}
-
-}  // namespace
 
 absl::Status Server::Impl::StartEtcd() {
   if (!etcd_port_.has_value()) return absl::OkStatus();
@@ -35,7 +23,6 @@ absl::Status Server::Impl::StartEtcd() {
   options.connections_max = files_->etcd_connections;
   options.advertised = advertised.http;
   options.credentials = credentials_.get();
-  options.admit = &Admit;
   options.executor = threads_->StartEtcd(executor_->threads());
   options.coordination = [this]() -> coord::Coordination* {
     absl::MutexLock lock(&mu_);

@@ -31,8 +31,9 @@ namespace steno::etcd {
 class Server;
 }
 namespace steno::login {
+class Authenticator;
 class RuleFiles;
-}
+}  // namespace steno::login
 namespace steno::tls {
 class Credentials;
 }
@@ -167,6 +168,7 @@ class Server::Impl {
   link::LinkTransport transport_{&link_executor_};
   std::unique_ptr<rpc::RpcServer> rpc_server_;
   SessionGate sessions_;
+  std::unique_ptr<login::Authenticator> authenticator_;
   std::unique_ptr<MonitorService> monitor_;
   std::unique_ptr<HealthMetrics> health_metrics_;
   std::unique_ptr<console::Console> console_;

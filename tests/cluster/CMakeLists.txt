@@ -23,7 +23,7 @@ if(TARGET steno)
 
   # The following assert no duration, rate or stable leader. They start early, so that they run beside
   # the simulator and the unit tests, and not beside the clients' tests with their short timeouts.
-  set(waiting addresses audit backup_store backup_tablespaces bad_input broken_assumptions
+  set(waiting addresses audit authentication backup_store backup_tablespaces bad_input broken_assumptions
               certificates connection_flags
               cron cron_postgres cron_privileges expiry
               damage disk_hang flag_precedence function_schema

@@ -94,10 +94,11 @@ def _converse(stream: typing.Any, secret: str) -> str:
         stream.flush()
 
 
-def log_in(port: int, context: ssl.SSLContext, source: str, secret: str, **startup: str) -> str:
+def log_in(port: int, context: ssl.SSLContext, source: str, secret: str, proxy_header: bytes = b"",
+           **startup: str) -> str:
     """Returns the method that has admitted the client, or the SQLSTATE and the message."""
     with socket.create_connection(("127.0.0.1", port), 60, (source, 0)) as plain:
-        plain.sendall(struct.pack("!ii", 8, 80877103))
+        plain.sendall(proxy_header + struct.pack("!ii", 8, 80877103))
         assert plain.recv(1) == b"S"
         with context.wrap_socket(plain, server_hostname="localhost") as tls, tls.makefile("rwb") as stream:
             tls.sendall(wire.startup_packet(**startup))

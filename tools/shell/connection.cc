@@ -12,6 +12,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_replace.h"
+#include "net/tls/credentials.h"
+#include "shell/checked_connect.h"
 #include "sql/settings/tool_settings.h"
 
 namespace steno::shell {
@@ -52,6 +55,24 @@ bool IsNumber(Oid type) {
 std::string ClientOptionsOf(const std::string& url) {
   const char* const from_environment = std::getenv("PGOPTIONS");
   return PartOfUrl(url, "options").value_or(from_environment == nullptr ? "" : from_environment);
+}
+
+std::string AuthoritiesOf(const ConnectionOptions& options) {
+  if (!options.certs_dir.empty()) return tls::FilesOfNode(options.certs_dir).authorities;
+  const char* const from_environment = std::getenv("PGSSLROOTCERT");
+  return PartOfUrl(options.url, "sslrootcert")
+      .value_or(from_environment == nullptr ? "" : from_environment);
+}
+
+// Returns the directory if `certificate` is the file that --certs-dir takes for the role, or "".
+std::string CertsDirOf(const std::string& certificate, const std::string& role) {
+  const std::string name = tls::FilesOfClient("", role).certificate;
+  return certificate.ends_with(name) ? certificate.substr(0, certificate.size() - name.size()) : "";
+}
+
+std::string AsKeyword(std::string_view keyword, const std::string& value) {
+  return fmt::format("{}='{}' ", keyword,
+                     absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"'", "\\'"}}));
 }
 
 std::string AsOption(const sql::ToolSetting& setting) {
@@ -124,12 +145,11 @@ std::string Connection::Open(const ConnectionOptions& options) {
     keywords.push_back(keyword);
     values.push_back(value->c_str());
   }
-  const std::string client = options.certs_dir + "/client." + UserOf(options);
-  const std::pair<const char*, std::string> secured[] = {
-      {"sslmode", "verify-full"},
-      {"sslrootcert", options.certs_dir + "/ca.crt"},
-      {"sslcert", client + ".crt"},
-      {"sslkey", client + ".key"}};
+  const tls::Files files = tls::FilesOfClient(options.certs_dir, UserOf(options));
+  const std::pair<const char*, std::string> secured[] = {{"sslmode", "verify-full"},
+                                                         {"sslrootcert", files.authorities},
+                                                         {"sslcert", files.certificate},
+                                                         {"sslkey", files.key}};
   for (const auto& [keyword, value] : secured) {
     if (options.certs_dir.empty()) break;
     keywords.push_back(keyword);
@@ -143,6 +163,7 @@ std::string Connection::Open(const ConnectionOptions& options) {
   if (use_ == Use::kTool) {
     attempts = {tool_options_, AsOption(sql::kNoTransactionTimeout) + tool_options_};
   }
+  std::string error;
   const auto connect = [&] {
     for (;; attempts.pop_back()) {
       std::vector<const char*> names = keywords;
@@ -153,7 +174,8 @@ std::string Connection::Open(const ConnectionOptions& options) {
       }
       names.push_back(nullptr);
       texts.push_back(nullptr);
-      PGconn* const tried = PQconnectdbParams(names.data(), texts.data(), /*expand_dbname=*/1);
+      PGconn* const tried =
+          ConnectChecked(names.data(), texts.data(), AuthoritiesOf(options), &error);
       if (attempts.empty() || !RefusesToolOptions(PQerrorMessage(tried))) return tried;
       PQfinish(tried);
     }
@@ -168,13 +190,14 @@ std::string Connection::Open(const ConnectionOptions& options) {
     conn = connect();
   }
   if (PQstatus(conn) != CONNECTION_OK) {
-    std::string error = PQerrorMessage(conn);
+    if (error.empty()) error = PQerrorMessage(conn);
     PQfinish(conn);
     return error.empty() ? "cannot connect\n" : error;
   }
   PQsetNoticeProcessor(conn, &PrintNotice, nullptr);
   PQfinish(conn_);
   conn_ = conn;
+  authorities_ = AuthoritiesOf(options);
   return ApplyToolSettings();
 }
 
@@ -232,14 +255,15 @@ std::string Connection::Reopen(ConnectionOptions options) {
     // The address belongs to the host.
     if (one->val == nullptr || (keyword == "hostaddr" && !options.host.empty())) continue;
     if (keyword == "password" && !keeps_password) continue;
-    std::string value;
-    for (const char* c = one->val; *c != '\0'; ++c) {
-      if (*c == '\'' || *c == '\\') value += '\\';
-      value += *c;
-    }
-    options.url += std::string(keyword) + "='" + value + "' ";
+    options.url += AsKeyword(keyword, one->val);
   }
   PQconninfoFree(used);
+  // Another role shows its own certificate, or none if it has no file.
+  const std::string dir = CertsDirOf(PartOfUrl(options.url, "sslcert").value_or(""), PQuser(conn_));
+  if (!dir.empty() && !stays(options.user, PQuser(conn_))) {
+    const tls::Files files = tls::FilesOfClient(dir, options.user);
+    options.url += AsKeyword("sslcert", files.certificate) + AsKeyword("sslkey", files.key);
+  }
   return Open(options);
 }
 
@@ -254,7 +278,7 @@ void Connection::SetErrorDetail(std::string_view verbosity, std::string_view con
 }
 
 bool Connection::Reset() {
-  PQreset(conn_);
+  ResetChecked(conn_, authorities_);
   return !lost() && ApplyToolSettings().empty();
 }
 

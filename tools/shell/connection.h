@@ -96,6 +96,7 @@ class Connection {
 
   const Use use_ = Use::kTool;
   PGconn* conn_ = nullptr;
+  std::string authorities_;     // the path in sslrootcert
   std::string client_options_;  // from the URL or PGOPTIONS
   std::string tool_options_;
 };

@@ -21,6 +21,26 @@ struct BundleFlags {
   std::string output = "steno-debug.tar.gz";
 };
 
+struct BundleServer {
+  CURL* curl;
+  std::string authorities;
+  absl::Status trusted = {};
+};
+
+// curl calls it between the handshake and the request.
+int CheckBundleServer(void* state, char*, char*, int, int) {
+  auto& server = *static_cast<BundleServer*>(state);
+  const curl_tlssessioninfo* session = nullptr;
+  const bool has_session =
+      curl_easy_getinfo(server.curl, CURLINFO_TLS_SSL_PTR, &session) == CURLE_OK &&
+      session->backend == CURLSSLBACKEND_OPENSSL && session->internals != nullptr;
+  server.trusted = has_session ? tls::CheckServer(server.authorities,
+                                                  static_cast<const ssl_st*>(session->internals),
+                                                  auth::Rank::kNode)
+                               : absl::UnimplementedError("libcurl does not use OpenSSL");
+  return server.trusted.ok() ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT;
+}
+
 absl::StatusOr<std::string> DownloadBundle(const HostFlags& node) {
   constexpr long kTimeoutS = 60;
   constexpr long kOk = 200;
@@ -47,7 +67,10 @@ absl::StatusOr<std::string> DownloadBundle(const HostFlags& node) {
         to->append(data, size * count);
         return size * count;
       });
+  BundleServer server{curl.get(), files.authorities};
   if (!files.empty()) {
+    set(CURLOPT_PREREQFUNCTION, &CheckBundleServer);
+    set(CURLOPT_PREREQDATA, &server);
     // As for other administrative commands, any node of this CA will do, whatever its name.
     set(CURLOPT_CAINFO, files.authorities.c_str());
     set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
@@ -56,7 +79,9 @@ absl::StatusOr<std::string> DownloadBundle(const HostFlags& node) {
     set(CURLOPT_SSLKEY, files.key.c_str());
   }
   if (const CURLcode code = curl_easy_perform(curl.get()); code != CURLE_OK) {
-    return absl::UnavailableError(fmt::format("{}: {}", node.host, curl_easy_strerror(code)));
+    const std::string why =
+        server.trusted.ok() ? curl_easy_strerror(code) : std::string(server.trusted.message());
+    return absl::UnavailableError(fmt::format("{}: {}", node.host, why));
   }
   long status = 0;
   curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);

@@ -93,6 +93,12 @@ void AddLoginFlags(CLI::App* command, server::ServerOptions* server) {
           "Maps from the identities in certificates and tokens to roles, in the format of "
           "pg_ident.conf")
       ->type_name("FILE");
+  AddFlag(command, "sql-proxies", server->sql_proxies,
+          "Addresses of load balancers that must begin each connection to the SQL port with the "
+          "PROXY protocol, such as 10.0.0.5,10.1.0.0/24")
+      ->type_name("NETWORKS");
+  AddFlag(command, "http-proxies", server->http_proxies, "The same for the HTTP port")
+      ->type_name("NETWORKS");
 }
 
 void AddMemoryFlags(CLI::App* command, server::ServerOptions* server) {

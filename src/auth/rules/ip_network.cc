@@ -56,6 +56,17 @@ std::string IpAddress::ToText() const {
   return text;
 }
 
+std::optional<IpNetwork> IpNetwork::Parse(std::string_view text) {
+  const size_t slash = text.find('/');
+  const std::optional<IpAddress> address = IpAddress::Parse(text.substr(0, slash));
+  if (!address.has_value() || address->IsMappedV4()) return std::nullopt;
+  const std::string all_bits = std::to_string(8 * address->bytes.size());
+  const std::optional<IpAddress> mask =
+      address->Mask(slash == std::string_view::npos ? all_bits : text.substr(slash + 1));
+  if (!mask.has_value()) return std::nullopt;
+  return IpNetwork{*address, *mask};
+}
+
 bool IpNetwork::Contains(const IpAddress& other) const {
   if (other.bytes.size() != address.bytes.size()) return false;
   for (size_t i = 0; i < other.bytes.size(); ++i) {

@@ -22,6 +22,8 @@ struct IpAddress {
 };
 
 struct IpNetwork {
+  // Parses "address/bits", or an address alone.
+  static std::optional<IpNetwork> Parse(std::string_view text);
   // Returns false for an address of the other family.
   bool Contains(const IpAddress& other) const;
 

@@ -32,7 +32,6 @@ struct Server::Rep {
         server({.host = host.options.host,
                 .port = host.options.port,
                 .credentials = host.options.credentials,
-                .admit = host.options.admit,
                 .connections_max = host.options.connections_max},
                host.options.executor) {}
 

@@ -30,9 +30,8 @@ struct ServerOptions {
   std::string host;  // to listen on, as h2::ServerOptions have it
   uint16_t port = 0;
   std::string advertised;  // HOST:PORT that clients reach it by
-  // With them, clients show a certificate for which `admit` is OK.
+  // With them, clients show root's or a node's certificate.
   tls::Credentials* credentials = nullptr;
-  std::function<absl::Status(const h2::Caller&)> admit;
   int connections_max = 10'000;
   AsioExecutor* executor = nullptr;  // outlives the server
   // Null until the node serves; what it gives outlives the server.

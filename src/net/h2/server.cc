@@ -94,17 +94,16 @@ class Server::Impl {
   // False if the client is gone, or does not agree.
   Task<bool> Begin(Connection* connection) {
     connection->socket->LimitSilence(kSilenceMs);
-    Caller caller;
     if (options_.credentials != nullptr) {
       const tcp::Deadline deadline(executor_, connection->socket, kHandshakeMs);
       connection->encrypted = std::make_unique<tls::Stream>(
           options_.credentials->Current(), connection->socket.get(), tls::Stream::Protocol::kCalls);
       const absl::Status accepted = co_await connection->encrypted->Accept("");
       if (!accepted.ok()) co_return false;
-      caller.name = connection->encrypted->ClientName();
-      caller.is_node = connection->encrypted->ClientIsNode();
+      connection->admitted =
+          auth::CheckRank(connection->encrypted->PeerCertificate().value_or(auth::Certificate()),
+                          auth::Rank::kAdministrator);
     }
-    if (options_.admit) connection->admitted = options_.admit(caller);
     co_return true;
   }
 

@@ -71,19 +71,11 @@ struct JsonRoute {
   std::function<absl::StatusOr<std::string>(const std::string& message)> to_json;
 };
 
-// Who a client is, by its certificate.
-struct Caller {
-  std::optional<std::string> name;  // whom it was issued to; none: nothing is encrypted
-  bool is_node = false;             // it is that of a node of this cluster
-};
-
 struct ServerOptions {
   std::string host;
   uint16_t port = 0;  // 0: the kernel chooses
-  // Outlives the server; null: nothing is encrypted. With them clients have to show a certificate.
+  // Outlives the server; null: nothing is encrypted. With them, only root and nodes are admitted.
   tls::Credentials* credentials = nullptr;
-  // Whether the client may call anything; empty: everybody may.
-  std::function<absl::Status(const Caller& caller)> admit;
   // Beyond, a client that is not admitted is disconnected, or else the new one.
   int connections_max = 10'000;
 };

@@ -68,9 +68,8 @@ class Wire {
     co_return co_await socket_->Write(bytes);
   }
   bool encrypted() const { return stream_ != nullptr; }
-  std::string certified_role() const {
-    if (stream_ == nullptr || stream_->ClientIsNode()) return "";
-    return stream_->ClientName().value_or("");
+  std::optional<auth::Certificate> certificate() const {
+    return stream_ == nullptr ? std::nullopt : stream_->PeerCertificate();
   }
   const std::string& peer() const { return socket_->peer(); }
 
@@ -184,7 +183,9 @@ class Server::Impl {
     bool keep_alive = false;
     {
       const tcp::Deadline deadline(executor_, socket, options_.timeout_ms);
-      keep_alive = co_await wire.Begin(options_.credentials);
+      const bool is_proxied = options_.is_proxy && options_.is_proxy(socket->peer());
+      keep_alive = !is_proxied || co_await tcp::ReadProxyHeader(socket.get());
+      if (keep_alive) keep_alive = co_await wire.Begin(options_.credentials);
     }
     while (keep_alive) {
       Wanted wanted;
@@ -317,7 +318,7 @@ class Server::Impl {
             .cookie = header(beast::field::cookie),
             .peer = wire.peer(),
             .encrypted = wire.encrypted(),
-            .certified_role = wire.certified_role()};
+            .certificate = wire.certificate()};
   }
 
   Task<Response> AnswerPage(Request request) {

@@ -20,14 +20,17 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
+#include "auth/certificate.h"
 #include "base/metrics.h"
 #include "net/tcp/limits.h"
+#include "net/tcp/proxy_protocol.h"
 #include "net/tls/credentials.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"
@@ -52,8 +55,8 @@ struct Request {
   std::string cookie;
   std::string peer;  // address and port
   bool encrypted = false;
-  // The role of the client's verified certificate, or empty: see tls::kAdministrationServerName.
-  std::string certified_role;
+  // A client is asked for it only as tls::kAdministrationServerName describes.
+  std::optional<auth::Certificate> certificate;
 };
 // Called on the executor of pages, several at a time.
 using PageHandler = std::function<Task<Response>(Request request)>;
@@ -73,6 +76,7 @@ struct ServerOptions {
   // Makes the pages, so that they do not delay probes. It runs until Stop has returned. Null: the
   // server's executor.
   Executor* page_executor = nullptr;
+  tcp::IsProxy is_proxy = nullptr;
 };
 
 class Server {

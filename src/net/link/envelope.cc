@@ -21,7 +21,8 @@ Task<bool> HearsWord(tcp::Socket* socket) {
 }
 
 absl::Status CheckIsNode(const tls::Stream& stream) {
-  if (stream.ClientIsNode()) return absl::OkStatus();
+  const auth::Certificate peer = stream.PeerCertificate().value_or(auth::Certificate());
+  if (auth::CheckRank(peer, auth::Rank::kNode).ok()) return absl::OkStatus();
   return absl::UnauthenticatedError("it has no node's certificate");
 }
 

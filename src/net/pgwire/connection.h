@@ -33,7 +33,7 @@
 #include "sql/session/session.h"
 
 namespace steno::login {
-struct RuleSet;
+class Authenticator;
 }
 
 namespace steno::pgwire {
@@ -58,16 +58,8 @@ class ConnectionHost {
   // Whether clients are who they say they are.
   virtual bool insecure() const = 0;
   virtual sql::SessionFactory* sessions() = 0;
-  // Null if the node has no --hba-file.
-  virtual std::shared_ptr<const login::RuleSet> LoginRules() = 0;
-  // See auth/brake.h.
-  struct LoginTurn {
-    std::optional<int64_t> wait_ns;  // nullopt: too many wait already
-    uint64_t episode = 0;
-  };
-  virtual LoginTurn EnterLogin(const std::string& who) = 0;
-  virtual uint64_t LoginEpisode(const std::string& who) = 0;
-  virtual void EndLogin(const std::string& who, bool right) = 0;
+  // REQUIRES: not insecure().
+  virtual login::Authenticator* authenticator() = 0;
   // For the log; the second of what was asked for without the right to it.
   virtual void NoteLogin(const Login& login) = 0;
   // The client may log in, but gets no session, for example because its database is unknown.
@@ -144,8 +136,8 @@ class Connection {
   Task<bool> OpenSession(const StartupMessage& startup);
   bool CheckStartup(const StartupMessage& startup);
 
-  // Returns false if the client must be disconnected.
-  Task<bool> Authenticate(std::string database);
+  // Returns false if the client must be disconnected. Sets what the session knows of the login.
+  Task<bool> Authenticate(sql::SessionOptions* options);
   // Tells the client and the log. False.
   bool Refuse(const sql::SqlError& error);
 

@@ -92,9 +92,11 @@ void ConnectionGate::Admit(std::unique_ptr<tcp::Socket> socket) {
 
 Task<void> ConnectionGate::Serve(SharedSocket accepted) {
   SharedSocket socket = std::move(accepted);
+  const bool has_client = co_await FindClient(socket);
   const std::string host = socket->peer().substr(0, socket->peer().rfind(':'));
   std::shared_ptr<void> pending = CountPending(host);
-  const Entry entry = co_await AwaitTurn(socket, host, &pending);
+  Entry entry = Entry::kNone;
+  if (has_client) entry = co_await AwaitTurn(socket, host, &pending);
   if (entry != Entry::kNone) {
     Task<void> serve =
         options_.serve(socket.get(), {handshakes_.Enter(socket.get()), std::move(pending)});
@@ -110,6 +112,21 @@ Task<void> ConnectionGate::Serve(SharedSocket accepted) {
   absl::MutexLock lock(&mu_);
   --sockets_;
   if (paused_.has_value()) paused_->Set(true);
+}
+
+Task<bool> ConnectionGate::FindClient(SharedSocket socket) {
+  if (!options_.is_proxy || !options_.is_proxy(socket->peer())) co_return true;
+  {
+    absl::MutexLock lock(&mu_);
+    if (closed_) co_return false;
+    unserved_.insert(socket.get());
+  }
+  const tcp::WaitingRoom::Place place = silent_.Enter(socket.get());
+  const tcp::Deadline deadline(executor_, socket, options_.silence_ms);
+  const bool has_header = co_await tcp::ReadProxyHeader(socket.get());
+  absl::MutexLock lock(&mu_);
+  unserved_.erase(socket.get());
+  co_return has_header;
 }
 
 std::shared_ptr<void> ConnectionGate::CountPending(const std::string& host) {

@@ -24,6 +24,7 @@
 #include "absl/synchronization/mutex.h"
 #include "base/metrics.h"
 #include "net/tcp/fair_semaphore.h"
+#include "net/tcp/proxy_protocol.h"
 #include "net/tcp/socket.h"
 #include "net/tcp/waiting_room.h"
 #include "runtime/task.h"
@@ -51,6 +52,7 @@ class ConnectionGate {
     metrics::Counter* evicted = nullptr;
     // Serves a connection to its end. It resets the handle once the client has logged in.
     std::function<Task<void>(tcp::Socket*, LoginHandle)> serve;
+    tcp::IsProxy is_proxy = nullptr;
   };
 
   // The pointers outlive the gate, and `scope` must be empty before the gate is destroyed.
@@ -72,6 +74,8 @@ class ConnectionGate {
   Task<void> Pause();
   void Admit(std::unique_ptr<tcp::Socket> socket);
   Task<void> Serve(SharedSocket accepted);
+  // Reads the header of a proxy, if it is one. Returns false if the connection must be closed.
+  Task<bool> FindClient(SharedSocket socket);
   // Counts a connection of `host` as not logged in, until the result is destroyed.
   std::shared_ptr<void> CountPending(const std::string& host);
   bool IsCrowded(const std::string& host);

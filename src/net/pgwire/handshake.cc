@@ -5,8 +5,8 @@
 
 #include "base/log.h"
 #include "base/utf8.h"
-#include "net/pgwire/authenticate.h"
 #include "net/pgwire/connection.h"
+#include "net/pgwire/login_dialogue.h"
 #include "sql/types/errors.h"
 #include "sql/types/type.h"
 
@@ -61,7 +61,7 @@ sql::SessionOptions OptionsOf(const StartupMessage& startup) {
 
 Task<bool> Connection::Encrypt(std::string received) {
   const bool direct = !received.empty();
-  auto stream = std::make_unique<tls::Stream>(host_->credentials()->Current(), socket_);
+  auto stream = std::make_unique<tls::Stream>(host_->credentials()->CurrentForSql(), socket_);
   const absl::Status status = co_await stream->Accept(std::move(received));
   if (!status.ok()) {
     if (std::optional<std::string> name = stream->RefusedName()) {
@@ -166,11 +166,28 @@ bool Connection::Refuse(const sql::SqlError& error) {
   return false;
 }
 
-Task<bool> Connection::Authenticate(std::string database) {
-  Authenticator authenticator(host_, &channel_, &login_, &draining_);
-  if (co_await authenticator.Run(std::move(database))) co_return true;
+Task<bool> Connection::Authenticate(sql::SessionOptions* options) {
+  if (channel_.stream() == nullptr) {
+    login_.why_not = "the connection is not encrypted";
+    host_->NoteLogin(login_);
+    Fatal(Make(sqlstate::kInvalidAuthorization, "the server takes encrypted connections only")
+              .WithHint("Connect with sslmode=verify-full and sslrootcert=ca.crt."));
+    co_return false;
+  }
+  const login::Attempt attempt{{login_.user, login_.peer, channel_.stream()->PeerCertificate()},
+                               options->database};
+  LoginDialogue dialogue(&channel_, login_.user, &draining_);
+  const login::Decision decision =
+      co_await host_->authenticator()->Authenticate(attempt, &dialogue);
+  login_.method = decision.method;
+  login_.identity = decision.identity;
+  if (!decision.denial.has_value()) {
+    options->system_user = login::SystemUserOf(decision, attempt.client);
+    co_return true;
+  }
+  login_.why_not = decision.denial->why;
   if (!login_.why_not.empty()) host_->NoteLogin(login_);
-  if (authenticator.error().has_value()) Fatal(*authenticator.error());
+  if (co_await dialogue.PrepareRefusal()) Fatal(decision.denial->error);
   co_return false;
 }
 
@@ -182,26 +199,21 @@ Task<bool> Connection::OpenSession(const StartupMessage& startup) {
   login_ = {.user = options.user, .peer = socket_->peer(), .method = "none", .why_not = {}};
   login_.database = options.database;
   login_.process_id = key_.process_id;
-  if (!host_->insecure() && !co_await Authenticate(options.database)) co_return false;
+  if (!host_->insecure() && !co_await Authenticate(&options)) co_return false;
   SessionLimit& limit = host_->session_limit();
   started_.store(limit.TryAcquire());
   if (!started() && !limit.MayGetReserved(login_.user)) co_return RefuseAsTooMany();
   options.process_id = static_cast<int32_t>(key_.process_id);
   options.cancel_key = key_.secret_key;
   if (const tls::Stream* const stream = channel_.stream()) {
-    options.encryption = {.version = std::string(stream->version()),
-                          .cipher = std::string(stream->cipher()),
-                          .bits = stream->cipher_bits(),
-                          .certificate_of = stream->ClientName().value_or("")};
+    options.encryption = {
+        .version = std::string(stream->version()),
+        .cipher = std::string(stream->cipher()),
+        .bits = stream->cipher_bits(),
+        .certificate_of = stream->PeerCertificate().value_or(auth::Certificate()).name};
   }
   options.client_address = socket_->peer();
   options.server_address = socket_->local();
-  if (login_.method == "certificate") {
-    options.system_user = "cert:CN=" + options.encryption.certificate_of;
-  } else if (login_.method != "none") {
-    options.system_user = fmt::format("{}:{}", login_.method,
-                                      login_.identity.empty() ? options.user : login_.identity);
-  }
   options.terminate = [this] { TerminateByAdmin(); };
   options.wake = [this] { socket_->Interrupt(); };
   auto session = co_await host_->sessions()->Open(std::move(options));

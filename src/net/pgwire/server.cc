@@ -9,12 +9,10 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "absl/time/clock.h"
-#include "auth/brake.h"
 #include "base/check.h"
 #include "base/log.h"
 #include "base/logging/entry.h"
 #include "base/logging/line_limit.h"
-#include "login/rule_files.h"
 #include "net/pgwire/connection.h"
 #include "net/pgwire/connection_gate.h"
 #include "net/pgwire/login_log.h"
@@ -92,7 +90,8 @@ class Server::Impl : public ConnectionHost {
   }
 
   absl::Status Start() {
-    if (!options_.insecure && options_.credentials == nullptr) {
+    if (!options_.insecure &&
+        (options_.credentials == nullptr || options_.authenticator == nullptr)) {
       return absl::FailedPreconditionError("there are no certificates to know clients by");
     }
     RETURN_IF_ERROR(listener_.Listen(options_.host, options_.port));
@@ -151,22 +150,7 @@ class Server::Impl : public ConnectionHost {
   tls::Credentials* credentials() override { return options_.credentials; }
   bool insecure() const override { return options_.insecure; }
   sql::SessionFactory* sessions() override { return sessions_; }
-  std::shared_ptr<const login::RuleSet> LoginRules() override {
-    return options_.rules == nullptr ? nullptr : options_.rules->Current();
-  }
-  LoginTurn EnterLogin(const std::string& who) override {
-    absl::MutexLock lock(&login_mu_);
-    return {.wait_ns = brake_.Enter(who, clock_.MonotonicNs()), .episode = brake_.Episode(who)};
-  }
-  uint64_t LoginEpisode(const std::string& who) override {
-    absl::MutexLock lock(&login_mu_);
-    return brake_.Episode(who);
-  }
-  void EndLogin(const std::string& who, bool right) override {
-    absl::MutexLock lock(&login_mu_);
-    if (right) return brake_.Succeed(who);
-    brake_.Fail(who, clock_.MonotonicNs());
-  }
+  login::Authenticator* authenticator() override { return options_.authenticator; }
   void NoteLogin(const Login& login) override {
     if (!login.why_not.empty()) {
       login_failures_->Increment();
@@ -217,7 +201,8 @@ class Server::Impl : public ConnectionHost {
             .accepted = registry->AddCounter("steno_sql_connections_accepted_total",
                                              "Connections accepted, sessions or not."),
             .evicted = refused_,
-            .serve = std::bind_front(&Impl::Serve, this)};
+            .serve = std::bind_front(&Impl::Serve, this),
+            .is_proxy = options_.is_proxy};
   }
 
   Task<void> Serve(tcp::Socket* socket, ConnectionGate::LoginHandle login) {
@@ -310,8 +295,6 @@ class Server::Impl : public ConnectionHost {
   const ConnectionCounters counters_;
   SessionLimit session_limit_;
   ConnectionGate gate_;
-  absl::Mutex login_mu_;
-  auth::Brake brake_ ABSL_GUARDED_BY(login_mu_);
   LineLimit login_lines_{"pgwire: refused logins"};
   LineLimit session_lines_{"pgwire: refused sessions"};
   LineLimit denial_lines_{"pgwire: denials"};

@@ -20,13 +20,14 @@
 #include "absl/status/status.h"
 #include "base/metrics.h"
 #include "net/tcp/limits.h"
+#include "net/tcp/proxy_protocol.h"
 #include "net/tls/credentials.h"
 #include "runtime/asio_executor.h"
 #include "runtime/task.h"
 #include "sql/session/session.h"
 
 namespace steno::login {
-class RuleFiles;
+class Authenticator;
 }
 
 namespace steno::pgwire {
@@ -36,8 +37,8 @@ struct ServerOptions {
   uint16_t port = 0;  // 0: the kernel chooses
   // Connections are encrypted if clients ask for it. Outlives the server; null: they are not.
   tls::Credentials* credentials = nullptr;
-  // Outlives the server; null: there are no login rules.
-  login::RuleFiles* rules = nullptr;
+  // Outlives the server. It is needed unless `insecure`.
+  login::Authenticator* authenticator = nullptr;
   // Clients are taken for who they say they are. Others have to show a certificate, or prove that
   // they know the role's password.
   bool insecure = false;
@@ -50,6 +51,7 @@ struct ServerOptions {
   // Likewise, for the handshakes of an address that has several at once. Null: login_executor.
   AsioExecutor* crowd_executor = nullptr;
   int64_t startup_timeout_ms = kStartupTimeoutMs;
+  tcp::IsProxy is_proxy = nullptr;
 };
 
 class Server {

@@ -16,6 +16,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "auth/certificate.h"
 #include "kv/api/types.h"
 #include "kv/api/versions.h"
 
@@ -42,8 +43,7 @@ struct Certificates {
   std::function<tls::Credentials*()> credentials = nullptr;
   bool empty() const { return certificate.empty(); }
 };
-// Whose client certificate may administer a cluster.
-inline constexpr char kAdministrator[] = "root";
+using auth::kAdministrator;
 
 struct NodeAddress {
   kv::NodeId node;

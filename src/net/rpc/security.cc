@@ -28,8 +28,6 @@ namespace {
 
 namespace grpc_tls = grpc::experimental;
 
-// By which a node's certificate says that it is one (net/tls/issue.h).
-constexpr char kNodeUri[] = "steno:node";
 constexpr int64_t kTellAgainS = 3600;
 
 std::atomic<bool> g_serves = false;
@@ -64,15 +62,10 @@ class IsNode : public grpc_tls::ExternalCertificateVerifier {
   explicit IsNode(absl::StatusOr<tls::Trust> trust) : trust_(std::move(trust)) {}
   bool Verify(grpc_tls::TlsCustomVerificationCheckRequest* request,
               std::function<void(grpc::Status)>, grpc::Status* status) override {
-    const std::vector<grpc::string_ref> uris = request->uri_names();
-    if (std::ranges::find(uris, grpc::string_ref(kNodeUri)) == uris.end()) {
-      *status = grpc::Status(grpc::StatusCode::UNAUTHENTICATED, "it is no node's certificate");
-    } else if (!trust_.ok()) {
-      *status = ToGrpc(trust_.status());
-    } else {
-      *status = ToGrpc(
-          trust_->CheckPeer(ViewOf(request->peer_cert()), ViewOf(request->peer_cert_full_chain())));
-    }
+    *status = ToGrpc(trust_.ok() ? trust_->CheckPeer(ViewOf(request->peer_cert()),
+                                                     ViewOf(request->peer_cert_full_chain()),
+                                                     auth::Rank::kNode)
+                                 : trust_.status());
     return true;
   }
   void Cancel(grpc_tls::TlsCustomVerificationCheckRequest*) override {}
@@ -89,19 +82,9 @@ grpc::Status CheckCertificate(
     const std::vector<std::string_view> values = values_of(property);
     return values.empty() ? std::string_view() : values.front();
   };
-  const auto has = [&](const char* property, std::string_view value) {
-    return std::ranges::count(values_of(property), value) > 0;
-  };
-  const absl::Status trusted = credentials->Latest()->trust.CheckPeer(
-      first(GRPC_X509_PEM_CERT_PROPERTY_NAME), first(GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME));
-  if (!trusted.ok()) return ToGrpc(trusted);
-  if (has(GRPC_PEER_URI_PROPERTY_NAME, kNodeUri)) return grpc::Status::OK;
-  if (allowed == Callers::kNodes) {
-    return {grpc::StatusCode::PERMISSION_DENIED, "only nodes may ask for that"};
-  }
-  if (has(GRPC_X509_CN_PROPERTY_NAME, kAdministrator)) return grpc::Status::OK;
-  return {grpc::StatusCode::PERMISSION_DENIED,
-          "it takes the certificate of root: steno cert create-client root"};
+  return ToGrpc(credentials->Latest()->trust.CheckPeer(
+      first(GRPC_X509_PEM_CERT_PROPERTY_NAME), first(GRPC_X509_PEM_CERT_CHAIN_PROPERTY_NAME),
+      allowed == Callers::kNodes ? auth::Rank::kNode : auth::Rank::kAdministrator));
 }
 
 // Runs when the headers of a call arrive. A handler runs only once the whole message is in memory.

@@ -146,6 +146,10 @@ const std::string& Socket::local() const {
   return impl_->local;
 }
 
+void Socket::SetPeer(std::string peer) {
+  impl_->peer = std::move(peer);
+}
+
 void Socket::MoveTo(AsioExecutor* executor) {
   if (executor == impl_->executor) return;
   impl_->executor = executor;

@@ -84,6 +84,8 @@ class Socket {
   const std::string& peer() const;
   // The same for this end.
   const std::string& local() const;
+  // For the client that a proxy names. REQUIRES: no other thread calls peer() meanwhile.
+  void SetPeer(std::string peer);
   // From now on, waiting coroutines are resumed on `executor`, which outlives the socket.
   // REQUIRES: no coroutine waits, and nobody calls Interrupt meanwhile.
   void MoveTo(AsioExecutor* executor);

@@ -1,3 +1,3 @@
 steno_module(NAME tls
-  DEPS steno_base steno_runtime steno_tcp OpenSSL::SSL
+  DEPS steno_auth steno_base steno_runtime steno_tcp OpenSSL::SSL
   TEST_DEPS steno_testing)

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/log.h"
 #include "base/status_macros.h"
+#include "net/tls/context_extras.h"
 #include "net/tls/x509.h"
 
 namespace steno::tls {
@@ -27,9 +28,13 @@ bool Exists(const std::string& path) {
 // A key that others can read counts as unreadable.
 PemFiles ReadFilesOfNode(const std::string& dir) {
   PemFiles files = PemFiles::Read(FilesOfNode(dir));
-  struct stat found{};
-  if (::stat(files.key.path.c_str(), &found) == 0 && (found.st_mode & S_IRWXO) != 0) {
-    files.key.status =
+  files.client_authorities = PemFile::Read(dir + "/client-ca.crt");
+  files.public_certificate = PemFile::Read(dir + "/public.crt");
+  files.public_key = PemFile::Read(dir + "/public.key");
+  for (PemFile* const key : {&files.key, &files.public_key}) {
+    struct stat found{};
+    if (::stat(key->path.c_str(), &found) != 0 || (found.st_mode & S_IRWXO) == 0) continue;
+    key->status =
         absl::PermissionDeniedError("everybody on this machine can read the key: chmod o= it");
   }
   return files;
@@ -63,11 +68,31 @@ absl::StatusOr<int64_t> CheckChain(SSL_CTX* context, const PemFiles& files) {
       " do not trust it: ", X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()))));
 }
 
-int AskAdministratorsForCertificate(SSL* ssl, int*, void*) {
+// `context` may be null.
+bool HasHostName(const SSL_CTX* context, const std::string& host) {
+  if (context == nullptr) return false;
+  X509* const certificate = SSL_CTX_get0_certificate(context);
+  return X509_check_host(certificate, host.data(), host.size(), 0, nullptr) == 1 ||
+         X509_check_ip_asc(certificate, host.c_str(), 0) == 1;
+}
+
+// The node's own certificate comes first, because commands trust only ca.crt.
+int ChooseCertificate(SSL* ssl, const std::string& name) {
+  const SSL_CTX* const own = SSL_get_SSL_CTX(ssl);
+  SSL_CTX* const other = ExtrasOf(own).of_public.get();
+  if (!HasHostName(other, name) || HasHostName(own, name)) return SSL_TLSEXT_ERR_NOACK;
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(other, static_cast<void*>(&chain));
+  SSL_certs_clear(ssl);
+  const int used = SSL_use_cert_and_key(ssl, SSL_CTX_get0_certificate(other),
+                                        SSL_CTX_get0_privatekey(other), chain, /*override=*/1);
+  return used == 1 ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
+}
+
+int FollowServerName(SSL* ssl, int*, void*) {
   const char* const name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
-  if (name == nullptr || std::string_view(name) != kAdministrationServerName) {
-    return SSL_TLSEXT_ERR_NOACK;
-  }
+  if (name == nullptr) return SSL_TLSEXT_ERR_NOACK;
+  if (std::string_view(name) != kAdministrationServerName) return ChooseCertificate(ssl, name);
   SSL_set_verify(ssl, SSL_get_verify_mode(ssl) | SSL_VERIFY_PEER, nullptr);
   return SSL_TLSEXT_ERR_OK;
 }
@@ -105,7 +130,7 @@ void SetOptions(SSL_CTX* context) {
   SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION | SSL_OP_NO_TICKET);
   SSL_CTX_set_alpn_select_cb(context, SelectProtocol, nullptr);
-  SSL_CTX_set_tlsext_servername_callback(context, AskAdministratorsForCertificate);
+  SSL_CTX_set_tlsext_servername_callback(context, FollowServerName);
   // A client is asked for a certificate, and may have none.
   SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
 }
@@ -142,20 +167,78 @@ absl::StatusOr<std::shared_ptr<SSL_CTX>> NewContext(const SSL_METHOD* method, co
   return context;
 }
 
+// Returns null if there is no public.crt. Only its certificate, chain and key are used.
+absl::StatusOr<std::shared_ptr<SSL_CTX>> NewPublicContext(PemFiles files) {
+  if (absl::IsNotFound(files.public_certificate.status)) return std::shared_ptr<SSL_CTX>();
+  files.certificate = files.public_certificate;
+  files.key = files.public_key;
+  ASSIGN_OR_RETURN(const Trust trust, Trust::Parse(files.authorities, files.revocations));
+  return NewContext(TLS_server_method(), files, trust);
+}
+
+// By keys and not by names, because all authorities from `steno cert` have the same name.
+bool VouchesFor(const X509* authority, X509* other) {
+  EVP_PKEY* const key = X509_get0_pubkey(authority);
+  const bool vouches =
+      EVP_PKEY_eq(key, X509_get0_pubkey(other)) == 1 || X509_verify(other, key) == 1;
+  ERR_clear_error();
+  return vouches;
+}
+
+// Returns the authorities of the SQL port.
+absl::StatusOr<PemFile> JoinAuthorities(const PemFiles& files) {
+  const PemFile& clients = files.client_authorities;
+  if (absl::IsNotFound(clients.status)) return files.authorities;
+  RETURN_IF_ERROR(Trust::CheckAuthorities(clients));
+  ASSIGN_OR_RETURN(const auto of_cluster, ParseCertificates(files.authorities.text));
+  ASSIGN_OR_RETURN(const auto of_clients, ParseCertificates(clients.text));
+  for (const OwnedCertificate& client : of_clients) {
+    for (const OwnedCertificate& own : of_cluster) {
+      if (!VouchesFor(own.get(), client.get())) continue;
+      return clients.Error("ca.crt trusts this authority too, so it could make administrators");
+    }
+  }
+  PemFile both = clients;
+  both.text = files.authorities.text + "\n" + clients.text;
+  return both;
+}
+
+absl::Status AttachExtrasOf(const PemFiles& files, SSL_CTX* context) {
+  auto extras = std::make_unique<ContextExtras>();
+  ASSIGN_OR_RETURN(extras->authorities, ParseCertificates(files.authorities.text));
+  ASSIGN_OR_RETURN(extras->of_public, NewPublicContext(files));
+  AttachExtras(context, std::move(extras));
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::shared_ptr<SSL_CTX>> NewServerContext(const PemFiles& files,
+                                                          const PemFile& authorities) {
+  ASSIGN_OR_RETURN(const Trust trust, Trust::Parse(authorities, files.revocations));
+  ASSIGN_OR_RETURN(auto context, NewContext(TLS_server_method(), files, trust));
+  SetOptions(context.get());
+  ASSIGN_OR_RETURN(const auto offered, ParseCertificates(authorities.text));
+  for (const OwnedCertificate& authority : offered)
+    SSL_CTX_add_client_CA(context.get(), authority.get());
+  RETURN_IF_ERROR(AttachExtrasOf(files, context.get()));
+  return context;
+}
+
 // Leaves authority_expires_at_s 0: the authorities need not know the node's certificate.
 absl::StatusOr<CredentialSet> NewCredentialSet(PemFiles files) {
   ERR_clear_error();
   CredentialSet set;
   ASSIGN_OR_RETURN(set.trust, Trust::Parse(files.authorities, files.revocations));
-  ASSIGN_OR_RETURN(set.context, NewContext(TLS_server_method(), files, set.trust));
-  SetOptions(set.context.get());
-  ASSIGN_OR_RETURN(const auto authorities, ParseCertificates(files.authorities.text));
-  for (const OwnedCertificate& authority : authorities) {
-    SSL_CTX_add_client_CA(set.context.get(), authority.get());
-  }
+  ASSIGN_OR_RETURN(set.context, NewServerContext(files, files.authorities));
+  ASSIGN_OR_RETURN(const PemFile of_sql, JoinAuthorities(files));
+  ASSIGN_OR_RETURN(set.for_sql, NewServerContext(files, of_sql));
   ASSIGN_OR_RETURN(set.for_nodes, NewContext(TLS_method(), files, set.trust));
   SetOptionsForNodes(set.for_nodes.get());
+  RETURN_IF_ERROR(AttachExtrasOf(files, set.for_nodes.get()));
   set.expires_at_s = FactsOf(SSL_CTX_get0_certificate(set.context.get())).expires_at_s;
+  if (const SSL_CTX* const other = ExtrasOf(set.context.get()).of_public.get()) {
+    set.expires_at_s =
+        std::min(set.expires_at_s, FactsOf(SSL_CTX_get0_certificate(other)).expires_at_s);
+  }
   set.files = std::move(files);
   return set;
 }
@@ -174,7 +257,7 @@ void WarnIfPeersRefuse(const CredentialSet& set) {
         "tls: other nodes will refuse this node, because its certificate lacks the subject "
         "alternative name URI:steno:node file={}",
         own.path);
-  } else if (absl::IsPermissionDenied(set.trust.CheckPeer(own.text, own.text))) {
+  } else if (absl::IsPermissionDenied(set.trust.CheckPeer(own.text, own.text, auth::Rank::kNode))) {
     LOG_WARN("tls: the node's certificate is revoked file={}", own.path);
   }
 }
@@ -188,15 +271,32 @@ absl::StatusOr<CredentialSet> MergeUsableParts(PemFiles files, const CredentialS
     LOG_WARN("tls: the new {} cannot be used, the old one stays error={}", part,
              std::string(why.message()));
   };
+  const auto keep_public = [&] {
+    files.public_certificate = before.files.public_certificate;
+    files.public_key = before.files.public_key;
+  };
   if (const absl::Status usable = Trust::CheckAuthorities(files.authorities); !usable.ok()) {
     keep("CA certificate", usable);
     files.authorities = before.files.authorities;
     // The whole directory may be gone, which lifts no revocation.
     if (absl::IsNotFound(files.revocations.status)) files.revocations = before.files.revocations;
+    if (absl::IsNotFound(files.client_authorities.status))
+      files.client_authorities = before.files.client_authorities;
+    if (absl::IsNotFound(files.public_certificate.status)) keep_public();
   }
   if (const absl::Status usable = Trust::CheckRevocations(files.revocations); !usable.ok()) {
     keep("revocation list", usable);
     files.revocations = before.files.revocations;
+  }
+  if (const absl::Status usable = JoinAuthorities(files).status(); !usable.ok()) {
+    keep("client CA certificate", usable);
+    files.client_authorities = before.files.client_authorities;
+    // The new ca.crt may be what has the clients' authority.
+    if (!JoinAuthorities(files).ok()) files.authorities = before.files.authorities;
+  }
+  if (const absl::Status usable = NewPublicContext(files).status(); !usable.ok()) {
+    keep("public certificate", usable);
+    keep_public();
   }
   absl::StatusOr<CredentialSet> set = NewConsistentSet(files);
   if (set.ok()) return set;
@@ -289,6 +389,12 @@ std::shared_ptr<ssl_ctx_st> Credentials::Current() {
   return loaded_->context;
 }
 
+std::shared_ptr<ssl_ctx_st> Credentials::CurrentForSql() {
+  absl::MutexLock lock(&mu_);
+  Look();
+  return loaded_->for_sql;
+}
+
 std::shared_ptr<ssl_ctx_st> Credentials::CurrentForNodes() {
   absl::MutexLock lock(&mu_);
   Look();
@@ -309,9 +415,8 @@ int64_t Credentials::AuthorityExpiresAtS() {
 
 bool Credentials::IsFor(const std::string& host) {
   const std::shared_ptr<SSL_CTX> context = Current();
-  X509* const certificate = SSL_CTX_get0_certificate(context.get());
-  return X509_check_host(certificate, host.data(), host.size(), 0, nullptr) == 1 ||
-         X509_check_ip_asc(certificate, host.c_str(), 0) == 1;
+  return HasHostName(context.get(), host) ||
+         HasHostName(ExtrasOf(context.get()).of_public.get(), host);
 }
 
 }  // namespace steno::tls

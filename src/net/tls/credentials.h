@@ -5,11 +5,13 @@
 //   node.crt, node.key      the node's, with what leads from it to an authority; or tls.crt and
 //                           tls.key, as Kubernetes has them
 //   ca.crl                  optional: revoked certificates, which no handshake accepts
+//   client-ca.crt           optional: authorities that only the SQL port believes
+//   public.crt, public.key  optional: shown to clients that ask for a name that only it has
 //
 // This is the only reader of these files in a node. It looks for changes before a connection is
 // encrypted, at most once a second. The authorities, the revocations, and the certificate with its
-// key are three parts: if one cannot be used, such as half of a renewal, its previous version stays
-// in use, and changes of the other two still apply. Thread-safe.
+// key are separate parts, as are the optional files: if one cannot be used, such as half of a
+// renewal, its previous version stays in use, and changes of the others still apply. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -47,6 +49,10 @@ struct PemFiles {
   PemFile revocations;
   PemFile certificate;
   PemFile key;
+  // Only a node reads these.
+  PemFile client_authorities = {};
+  PemFile public_certificate = {};
+  PemFile public_key = {};
   friend bool operator==(const PemFiles&, const PemFiles&) = default;
 };
 
@@ -55,6 +61,7 @@ struct CredentialSet {
   PemFiles files;
   Trust trust;
   std::shared_ptr<ssl_ctx_st> context;
+  std::shared_ptr<ssl_ctx_st> for_sql;
   std::shared_ptr<ssl_ctx_st> for_nodes;
   int64_t expires_at_s = 0;
   int64_t authority_expires_at_s = 0;
@@ -67,15 +74,17 @@ class Credentials {
 
   // For the next connection.
   std::shared_ptr<ssl_ctx_st> Current() ABSL_LOCKS_EXCLUDED(mu_);
+  // For the next one to the SQL port, which also believes client-ca.crt.
+  std::shared_ptr<ssl_ctx_st> CurrentForSql() ABSL_LOCKS_EXCLUDED(mu_);
   // For the next one between two nodes, at either end. It has to be asked whether the other is one.
   std::shared_ptr<ssl_ctx_st> CurrentForNodes() ABSL_LOCKS_EXCLUDED(mu_);
   // For gRPC, which makes its own handshakes. Its calls are rare, so this always looks for changes.
   std::shared_ptr<const CredentialSet> Latest() ABSL_LOCKS_EXCLUDED(mu_);
   // Whether a file cannot be used, so that its previous version is.
   bool HasUnusableFile() ABSL_LOCKS_EXCLUDED(mu_);
-  // Whether the certificate has that name, or address.
+  // Whether a certificate of the node has that name, or address.
   bool IsFor(const std::string& host) ABSL_LOCKS_EXCLUDED(mu_);
-  // When the node's certificate expires, in seconds since 1970.
+  // When the first of the node's certificates expires, in seconds since 1970.
   int64_t ExpiresAtS() ABSL_LOCKS_EXCLUDED(mu_);
   // The same for the first to expire of the authorities that its certificate depends on.
   int64_t AuthorityExpiresAtS() ABSL_LOCKS_EXCLUDED(mu_);

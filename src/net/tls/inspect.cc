@@ -56,14 +56,27 @@ CertificateFacts FactsWithRevocation(X509* certificate,
 
 }  // namespace
 
+std::string SoleCommonName(const X509* certificate) {
+  const X509_NAME* const subject = X509_get_subject_name(certificate);
+  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+  if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return "";
+  unsigned char* text = nullptr;
+  const int size =
+      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+  if (size < 0) return "";
+  std::string name(reinterpret_cast<const char*>(text), static_cast<size_t>(size));
+  OPENSSL_free(text);
+  return name;
+}
+
+auth::Certificate HolderOf(X509* certificate, bool is_of_cluster) {
+  return {SoleCommonName(certificate), HasNodeUri(certificate), is_of_cluster};
+}
+
 CertificateFacts FactsOf(X509* certificate) {
-  constexpr int kNameBytesMax = 256;
-  char name[kNameBytesMax] = "";
-  X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, name,
-                            kNameBytesMax);
   std::tm expiry{};
   const bool dated = ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &expiry) == 1;
-  return {.name = name,
+  return {.name = SoleCommonName(certificate),
           .is_node = HasNodeUri(certificate),
           .is_authority = X509_check_ca(certificate) != 0,
           .expires_at_s = dated ? timegm(&expiry) : 0};

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "net/tcp/limits.h"
+#include "net/tls/context_extras.h"
 #include "net/tls/wire.h"
 #include "net/tls/x509.h"
 
@@ -21,20 +22,6 @@ constexpr size_t kRecordBytes = SSL3_RT_MAX_PLAIN_LENGTH;
 // instructions.
 bool WantsMore(const SSL* ssl) {
   return SSL_want(ssl) == SSL_READING;
-}
-
-// Empty unless the subject has exactly one.
-std::string SoleCommonName(const X509* certificate) {
-  const X509_NAME* const subject = X509_get_subject_name(certificate);
-  const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
-  if (at < 0 || X509_NAME_get_index_by_NID(subject, NID_commonName, at) >= 0) return "";
-  unsigned char* text = nullptr;
-  const int size =
-      ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
-  if (size < 0) return "";
-  std::string name(reinterpret_cast<const char*>(text), static_cast<size_t>(size));
-  OPENSSL_free(text);
-  return name;
 }
 
 int ShownNameIndex() {
@@ -212,20 +199,21 @@ Task<void> Stream::Close() {
   co_await Send();
 }
 
-std::optional<std::string> Stream::ClientName() const {
-  const X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
-  if (certificate == nullptr) return std::nullopt;
-  return SoleCommonName(certificate);
+std::optional<auth::Certificate> Stream::PeerCertificate() const {
+  X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
+  STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl_.get());
+  if (certificate == nullptr || sk_X509_num(chain) <= 0) return std::nullopt;
+  const X509* const anchor = sk_X509_value(chain, sk_X509_num(chain) - 1);
+  const auto is_anchor = [anchor](const OwnedCertificate& one) {
+    return X509_cmp(one.get(), anchor) == 0;
+  };
+  const ContextExtras& extras = ExtrasOf(SSL_get_SSL_CTX(ssl_.get()));
+  return HolderOf(certificate, std::ranges::any_of(extras.authorities, is_anchor));
 }
 
 std::optional<std::string> Stream::RefusedName() const {
   if (SSL_get_verify_result(ssl_.get()) == X509_V_OK) return std::nullopt;
   return shown_name_;
-}
-
-bool Stream::ClientIsNode() const {
-  X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
-  return certificate != nullptr && FactsOf(certificate).is_node;
 }
 
 bool Stream::ProtocolAgreed() const {

@@ -22,6 +22,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "auth/certificate.h"
 #include "net/tcp/socket.h"
 #include "runtime/task.h"
 
@@ -57,12 +58,10 @@ class Stream {
   // Tells the client that nothing follows.
   Task<void> Close();
 
-  // Whom the client's certificate was issued to; none if it has shown none.
-  std::optional<std::string> ClientName() const;
+  // None if the other end has shown no certificate.
+  std::optional<auth::Certificate> PeerCertificate() const;
   // After a failed handshake: the name in the peer's certificate, if that was the reason.
   std::optional<std::string> RefusedName() const;
-  // Whether the client's certificate is that of a node; of a server's, too.
-  bool ClientIsNode() const;
   // Whether the client has said that it means PostgreSQL's protocol.
   bool ProtocolAgreed() const;
   // What a client's proof binds to (RFC 5929, tls-server-end-point): the digest of the certificate

@@ -121,7 +121,8 @@ void Trust::Install(SSL_CTX* context) const {
   SSL_CTX_set_cert_verify_callback(context, VerifyPeer, nullptr);
 }
 
-absl::Status Trust::CheckPeer(std::string_view certificate, std::string_view chain) const {
+absl::Status Trust::CheckPeer(std::string_view certificate, std::string_view chain,
+                              auth::Rank needed) const {
   const auto own = ParseCertificates(certificate);
   const auto others = ParseCertificates(chain);
   if (!own.ok() || !others.ok() || own->empty()) {
@@ -135,12 +136,31 @@ absl::Status Trust::CheckPeer(std::string_view certificate, std::string_view cha
   }
   // As on the other ports, an open connection outlives the expiry of its certificate.
   X509_STORE_CTX_set_verify_cb(check.get(), AcceptAnyDates);
-  if (VerifyPeer(check.get(), nullptr) == 1) return absl::OkStatus();
+  if (VerifyPeer(check.get(), nullptr) == 1) {
+    return auth::CheckRank(HolderOf(own->front().get(), /*is_of_cluster=*/true), needed);
+  }
   ERR_clear_error();
   const int error = X509_STORE_CTX_get_error(check.get());
   if (error == X509_V_ERR_CERT_REVOKED)
     return absl::PermissionDeniedError("the certificate is revoked");
   return absl::UnauthenticatedError(X509_verify_cert_error_string(error));
+}
+
+absl::Status CheckServer(const std::string& authorities, const ssl_st* connection,
+                         auth::Rank needed) {
+  ASSIGN_OR_RETURN(const Trust trust, Trust::Parse(PemFile::Read(authorities),
+                                                   PemFile::Read(RevocationListOf(authorities))));
+  // For a client it begins with the server's own certificate.
+  STACK_OF(X509)* const chain = SSL_get_peer_cert_chain(connection);
+  const OwnedBio text(BIO_new(BIO_s_mem()));
+  for (int i = 0; i < sk_X509_num(chain); ++i) {
+    if (PEM_write_bio_X509(text.get(), sk_X509_value(chain, i)) != 1)
+      return absl::InternalError(TakeReason());
+  }
+  char* data = nullptr;
+  const auto size = static_cast<size_t>(BIO_get_mem_data(text.get(), &data));
+  const std::string_view pem(data, size);
+  return trust.CheckPeer(pem, pem, needed);
 }
 
 }  // namespace steno::tls

@@ -8,8 +8,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "auth/certificate.h"
 
 struct ssl_ctx_st;     // OpenSSL's SSL_CTX
+struct ssl_st;         // OpenSSL's SSL
 struct x509_store_st;  // OpenSSL's X509_STORE
 
 namespace steno::tls {
@@ -37,11 +39,18 @@ class Trust {
   void Install(ssl_ctx_st* context) const;
   // The same check, after a handshake of gRPC, which has compared the dates. `chain` holds the
   // other certificates that the peer has sent. PermissionDenied if one on the way to the authority
-  // is revoked, Unauthenticated if there is no such way.
-  absl::Status CheckPeer(std::string_view certificate, std::string_view chain) const;
+  // is revoked, Unauthenticated if there is no such way. Then it applies auth::CheckRank, so it
+  // is only for the cluster's authorities.
+  absl::Status CheckPeer(std::string_view certificate, std::string_view chain,
+                         auth::Rank needed) const;
 
  private:
   std::shared_ptr<x509_store_st> store_;
 };
+
+// For commands: Trust::CheckPeer for the server of a handshake that a library has made, by the file
+// `authorities` and the revocation list beside it.
+absl::Status CheckServer(const std::string& authorities, const ssl_st* connection,
+                         auth::Rank needed);
 
 }  // namespace steno::tls

@@ -20,6 +20,9 @@ using OwnedStoreContext = std::unique_ptr<X509_STORE_CTX, Freed<X509_STORE_CTX_f
 absl::Status CheckReadable(const PemFile& file);
 // Returns all certificates in the text, which may have none.
 absl::StatusOr<std::vector<OwnedCertificate>> ParseCertificates(std::string_view pem);
+// Empty unless the subject has exactly one.
+std::string SoleCommonName(const X509* certificate);
+auth::Certificate HolderOf(X509* certificate, bool is_of_cluster);
 // Leaves `revoked` false.
 CertificateFacts FactsOf(X509* certificate);
 // Returns no lists if the file does not exist.

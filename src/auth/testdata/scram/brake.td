@@ -17,19 +17,19 @@ enter a at=10000
 100 ms
 200 ms
 0 ms
-5000 ms
+1000 ms, 4000 ms more if wrong
 
-# Attempts at once wait one after the other, and not for ever.
+# Parallel attempts are checked one after the other.
 enter a at=20000
 enter a at=20000
 enter a at=20000
 ----
-5000 ms
-too many
-too many
+1000 ms, 4000 ms more if wrong
+1100 ms, 3900 ms more if wrong
+1200 ms, 3800 ms more if wrong
 
 # A right password ends it, and so does an hour.
-succeed a
+succeed a at=20000
 enter a at=20000
 fail a at=20000
 enter a at=3630000
@@ -49,3 +49,32 @@ enter d at=4000004
 0 ms
 100 ms
 100 ms
+
+# Without a right password, the allowance is all that parallel attempts gain over one in 5 s.
+check guesser at=5000000 times=1000
+check guesser at=5004999 times=1000
+check guesser at=5005000 times=1000
+check guesser at=5065000 times=1000
+----
+500 allowed
+0 allowed
+1 allowed
+12 allowed
+
+# Failures under other names do not renew it. A new password does.
+fail e at=5065000
+fail f at=5065000
+fail g at=5065000
+fail h at=5065000
+check guesser at=5065000 times=1000
+check guesser at=5065000 times=1000 salt=new
+----
+0 allowed
+500 allowed
+
+# An address that has had the right password is never refused.
+succeed pool at=5065000
+fail pool at=5065000
+check pool at=9000000 times=1000 salt=new
+----
+1000 allowed

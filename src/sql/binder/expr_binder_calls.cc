@@ -13,6 +13,7 @@
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/sort_direction.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/routine/routine_access.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
@@ -251,6 +252,7 @@ static void KeepReadableByOlderNodes(const ast::FunctionCall& e) {
 SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   if (e.name.size() > 2) return Unsupported("functions of other databases are", e.position);
+  RETURN_IF_ERROR(CheckMayNameSchema(context_, e));
   if (e.name == ast::Names{"information_schema", "_pg_expandarray"}) return BindExpandArray(e);
   if (e.name.size() == 2 && !FindFunctions(e.name[0] + "." + name).empty()) {
     return BindFunction(e, e.name[0] + "." + name);
@@ -366,6 +368,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   ASSIGN_OR_RETURN(const ResolvedAggregate resolved, WithUserCasts(context_, [&] {
                      return ChooseAggregate(e, &args, e.within_group ? direct : -1, &fold);
                    }));
+  RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, resolved.aggregate->oid));
   if (resolved.aggregate->hypothetical) RETURN_IF_ERROR(UnifyPairs(context_, &args));
   PendingAggregate pending;
   pending.position = e.position;
@@ -586,6 +589,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     return std::move(resolved).error();
   }
   ASSIGN_OR_RETURN(ResolvedCall call, WithPosition(std::move(resolved), position));
+  RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, call.function->oid));
   if (call.function->added_in > kOldestServedFormat) {
     RETURN_IF_ERROR(CheckNewSyntax(context_.view, call.function->added_in, "function " + name));
   }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/access/builtin_access.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/objects/tablespaces.h"
@@ -27,6 +28,11 @@ SqlStatus AddRoleRecord(char kind, uint64_t id, std::string_view bytes, StoredRo
     auto role = DecodeRole(bytes);
     if (!role.has_value()) return Damaged("role", id);
     stored->roles.push_back(*std::move(role));
+  } else if (kind == kBuiltinsOf) {
+    std::optional<BuiltinAcls> acls = DecodeBuiltinAcls(bytes);
+    if (!acls.has_value()) return Damaged("privileges on the built-in objects of database", id);
+    stored->builtins[static_cast<DescriptorId>(id)] =
+        std::make_shared<const BuiltinAccess>(*std::move(acls));
   } else if (kind == kPlace) {
     auto place = DecodePlace(bytes);
     if (!place.has_value()) return Damaged("privileges on", id);

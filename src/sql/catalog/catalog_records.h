@@ -10,6 +10,7 @@
 namespace steno::sql::catalog_records {
 
 // Kinds of keys::Access; all but the last are read together.
+inline constexpr char kBuiltinsOf = 'b';    // a database
 inline constexpr char kDefaultsOf = 'd';    // a role
 inline constexpr char kRolesVersion = 'e';  // 0: changes; 1: additions; PrivilegeVersionKey
 inline constexpr char kPlace = 'n';

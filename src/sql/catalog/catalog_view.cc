@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/status_macros.h"
+#include "sql/catalog/access/builtin_access.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/builtin_routines.h"
@@ -37,6 +38,16 @@ SqlResult<Relation> FindReadableRelation(DescriptorId id, CatalogView* view) {
   ASSIGN_OR_RETURN(Relation found, view->FindRelation(id));
   if (IsQueryable(found)) return found;
   return errors::UndefinedTable(std::to_string(id));
+}
+
+// 42501 unless the user has USAGE on pg_catalog or information_schema.
+SqlStatus CheckMayLookInto(DescriptorId system_schema, CatalogView* view) {
+  const CatalogScope& scope = view->scope();
+  if (scope.user == kRootRoleId) return {};
+  const Roles* const roles = view->FindRoles(scope.user);
+  if (roles == nullptr) return NeedsLoading();
+  return CheckMayUseBuiltin(*roles, scope.database_id, scope.user,
+                            BuiltinSchemaObject(system_schema));
 }
 
 }  // namespace
@@ -162,6 +173,8 @@ void CatalogView::ProvideRoles(RolesPtr roles, bool cached) {
 const RelationAccess& CatalogView::AccessOf(DescriptorId relation) const {
   static const RelationAccess nothing;
   const auto it = by_id_.find(relation);
+  if (it == by_id_.end() && roles_ != nullptr)
+    return BuiltinAccessOf(*roles_, scope_.database_id).OfRelation(relation);
   return it == by_id_.end() || it->second.access == nullptr ? nothing : *it->second.access;
 }
 
@@ -291,7 +304,9 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
     if (own == nullptr) return NeedsLoading();
     if (!own->relation.has_value()) return *FindStenoRelation(name);
   }
+  if (schema == kPgCatalog) RETURN_IF_ERROR(CheckMayLookInto(kPgCatalogId, this));
   if (schema == kInformationSchema) {
+    RETURN_IF_ERROR(CheckMayLookInto(kInformationSchemaId, this));
     const VirtualTable* found = FindVirtualTable(kInformationSchemaId, name);
     if (found != nullptr) return Relation(DescriptorOf(*found));
     return errors::UndefinedTable(Dotted(schema, name));
@@ -305,7 +320,10 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
        SchemasToSearch(schema, scope_.search_path, NameKind::kRelation)) {
     if (schema.empty() && candidate == kInformationSchema) {
       const VirtualTable* found = FindVirtualTable(kInformationSchemaId, name);
-      if (found != nullptr) return Relation(DescriptorOf(*found));
+      if (found == nullptr) continue;
+      const SqlStatus allowed = CheckMayLookInto(kInformationSchemaId, this);
+      if (allowed.has_value()) return Relation(DescriptorOf(*found));
+      if (IsNeedsLoading(allowed.error())) return allowed.error();
       continue;
     }
     const Loaded* found = Look(candidate, name);

@@ -203,7 +203,8 @@ class CatalogView {
   // Returns the roles; null and a need while not loaded. The plan then depends on what `user` may
   // do in this database, so callers must ask about no other role.
   const Roles* FindRoles(DescriptorId user);
-  // What others than its owner may do with a relation that was found here.
+  // What others than its owner may do with a relation that was found here. For a built-in one,
+  // FindRoles must come first.
   const RelationAccess& AccessOf(DescriptorId relation) const;
   // The complete catalog, for constants such as 'a'::regclass; null and a need while not loaded.
   const CatalogSnapshot* Snapshot();

@@ -22,6 +22,7 @@
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
+#include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -178,7 +179,7 @@ class SnapshotCatalog final : public SystemCatalog {
 
   std::optional<std::string> RoutineText(uint32_t oid, RoutinePart part) const override {
     const RoutineDescriptor* const all = FindRoutines(oid);
-    if (all == nullptr) return SystemRoutineText(oid, part);
+    if (all == nullptr) return BuiltinRoutineText(oid, part, *this);
     const Routine routine = WithPrintedBody(snapshot_, *all->Find(oid), *this);
     const bool none = (part == RoutinePart::kBody && !routine.has_standard_body()) ||
                       (part == RoutinePart::kResult && routine.procedure);
@@ -288,9 +289,8 @@ class SnapshotCatalog final : public SystemCatalog {
       case 'n': {
         ASSIGN_OR_RETURN(const std::optional<DescriptorId> place, PlaceFor(question));
         if (!place.has_value()) return std::optional<bool>();
-        if (*place == kPgCatalogId || *place == kInformationSchemaId) {
-          return any({.granted = privilege::kUsage | (roles.IsSuperuser(role) ? ~0u : 0u)});
-        }
+        if (*place == kPgCatalogId || *place == kInformationSchemaId)
+          return any(HeldOnBuiltin(roles, database_id_, role, BuiltinSchemaObject(*place)));
         // As it is asked for everywhere else.
         const PlaceAccess at = roles.PlaceOf(*place);
         auto held = HeldInDatabase(roles, at.database, role, at.owner, roles.AclOfPlace(*place));
@@ -305,7 +305,10 @@ class SnapshotCatalog final : public SystemCatalog {
           ASSIGN_OR_RETURN(function, OidOf(TypeId::kRegProcedure, question.object));
         }
         const RoutineDescriptor* const all = FindRoutines(function);
-        return all == nullptr ? std::optional(true) : any(HeldOnRoutine(role, *all, function));
+        if (all != nullptr) return any(HeldOnRoutine(role, *all, function));
+        const BuiltinFunction* const builtin = FindBuiltinFunction(function);
+        if (builtin == nullptr) return std::optional(true);
+        return any(HeldOnBuiltin(roles, database_id_, role, builtin->object));
       }
       case 'T': {
         uint32_t type = question.oid;
@@ -314,7 +317,10 @@ class SnapshotCatalog final : public SystemCatalog {
         }
         const TypeNamed named = TypeOf(type);
         if (!named.known) return std::optional<bool>();
-        return named.own == nullptr ? std::optional(true) : any(HeldOnType(role, *named.own));
+        if (named.own != nullptr) return any(HeldOnType(role, *named.own));
+        if (IsBuiltinDomain(type)) return std::optional(true);
+        const TypeId id = IsTrueArray(TypeId{type}) ? ElementOf(TypeId{type}) : TypeId{type};
+        return any(HeldOnBuiltin(roles, database_id_, role, BuiltinTypeObject(id)));
       }
       case 'l': {
         const Language* const language =
@@ -344,8 +350,11 @@ class SnapshotCatalog final : public SystemCatalog {
     const std::optional<sql::Relation> relation = FindRelation(oid);
     if (!relation.has_value()) return std::optional<bool>();
     if (LacksColumn(*relation, question.column_number)) return std::optional<bool>();
-    const RelationAccess& access = snapshot_.AccessOf(oid);
+    const RelationAccess& access = AccessInDatabase(snapshot_, database_id_, oid);
     Roles::Held held = HeldOnRelation(roles, role, *relation, access);
+    if (InheritsInDatabase(roles, database_id_, role, OwnerOf(*relation)) ||
+        roles.Inherits(role, kMaintainRole))
+      held.granted |= kAskedMaintain;
     if (question.kind != 'c') return any(held);
     const bool any_column = question.column.empty() && question.column_number == 0;
     auto number = static_cast<uint32_t>(question.column_number);
@@ -473,17 +482,6 @@ class SnapshotCatalog final : public SystemCatalog {
   const RoutineDescriptor* FindRoutines(uint32_t oid) const {
     const auto found = index_->routines.find(oid);
     return found == index_->routines.end() ? nullptr : found->second;
-  }
-
-  // Functions that are in the catalog alone.
-  static std::optional<std::string> SystemRoutineText(uint32_t oid, RoutinePart part) {
-    const SystemFunction* const function = FindSystemFunction(oid);
-    if (function == nullptr) return std::nullopt;
-    if (part == RoutinePart::kResult) return FormatType(function->result);
-    if (part == RoutinePart::kArguments || part == RoutinePart::kIdentity) {
-      return ArgumentsOf(*function, ", ");
-    }
-    return std::nullopt;
   }
 
   Roles::Held HeldOnRoutine(DescriptorId role, const RoutineDescriptor& all, uint32_t oid) const {

@@ -88,6 +88,7 @@ std::string_view ExtensionOfFunction(const FunctionDef& function) {
   if (IsExtensionType(function.result)) return ExtensionOfType(function.result);
   if (std::ranges::count(function.params, kBitType) > 0) return "vector";
   const std::string_view name = function.name;
+  if (name.ends_with("_combine")) return "vector";
   if (name == "unaccent") return "unaccent";
   if (name.starts_with("uuid_")) return "uuid-ossp";
   const bool of_trigrams = function.is_operator || name.find("similarity") != name.npos ||

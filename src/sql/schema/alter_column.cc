@@ -207,7 +207,7 @@ Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
   SqlStatus bound = co_await BindNames(std::move(bind), context);
   CO_RETURN_IF_ERROR(bound);
   AskedTypes types;
-  AddOwnType(column.type, column.domain, &types);
+  AddAskedType(column.type, column.domain, &types);
   SqlStatus allowed = co_await CheckMayUse(std::move(types), context);
   CO_RETURN_IF_ERROR(allowed);
   ++table->next_column_id;

@@ -9,6 +9,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query/sort_direction.h"
 #include "sql/binder/query/windows.h"
+#include "sql/binder/routine/routine_access.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 
@@ -167,12 +168,14 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
   if (IsWindowFunction(name) && !own_aggregate) {
     ASSIGN_OR_RETURN(const ResolvedWindowFunction resolved,
                      WithPosition(ResolveWindowFunction(name, types), e.position));
+    RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, resolved.function->oid));
     window.call.function = resolved.function;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;
   } else if (own_aggregate || !FindAggregates(name).empty() || MayBeSqlJson(e)) {
     ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
                      WithUserCasts(context_, [&] { return ChooseAggregate(e, &args, -1, &fold); }));
+    RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, resolved.aggregate->oid));
     window.call.call.aggregate = resolved.aggregate;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;

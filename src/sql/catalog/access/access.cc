@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/access/builtin_access.h"
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/virtual/monitor_tables.h"
@@ -90,18 +91,6 @@ ObjectClass ClassOf(const Relation& relation) {
 
 namespace {
 
-// Relations of the system that hold secrets, or files of the machine.
-bool IsConfidential(std::string_view name) {
-  constexpr std::string_view kNames[] = {"pg_authid",         "pg_backend_memory_contexts",
-                                         "pg_config",         "pg_file_settings",
-                                         "pg_hba_file_rules", "pg_ident_file_mappings",
-                                         "pg_largeobject",    "pg_replication_origin_status",
-                                         "pg_shadow",         "pg_shmem_allocations",
-                                         "pg_statistic",      "pg_statistic_ext_data",
-                                         "pg_subscription",   "pg_user_mapping"};
-  return std::ranges::count(kNames, name) > 0;
-}
-
 Roles::Held HeldByList(const Roles& roles, DescriptorId role, const Relation& relation,
                        const Acl& acl) {
   const DescriptorId database = std::visit([](const auto& r) { return r->database_id; }, relation);
@@ -122,11 +111,12 @@ bool IsOpenedByRole(const Roles& roles, DescriptorId role, std::string_view name
 
 Acl AclOf(const Relation& relation, const RelationAccess& access) {
   const TablePtr table = AsTable(relation);
+  if (table != nullptr && table->is_virtual && !access.acl.has_value())
+    return InitialAccessOf(*table).acl.value_or(Acl());
   // The tables below the monitoring views decide which rows a role sees.
-  if ((table != nullptr && table->is_virtual) || FindMonitorView(IdOf(relation)).has_value()) {
+  if (FindMonitorView(IdOf(relation)).has_value()) {
     Acl acl = DefaultAcl(ObjectClass::kTable, kRootRoleId);
-    if (table == nullptr || !IsConfidential(table->name))
-      acl.push_back({kPublicRole, kRootRoleId, privilege::kSelect, 0});
+    acl.push_back({kPublicRole, kRootRoleId, privilege::kSelect, 0});
     return acl;
   }
   return access.acl.value_or(DefaultAcl(ClassOf(relation), OwnerOf(relation)));
@@ -150,13 +140,10 @@ Roles::Held HeldOnRelation(const Roles& roles, DescriptorId role, const Relation
 
 Roles::Held HeldOnColumn(const Roles& roles, DescriptorId role, const Relation& relation,
                          const RelationAccess& access, uint32_t column) {
-  Roles::Held held = HeldOnRelation(roles, role, relation, access);
   const TablePtr table = AsTable(relation);
-  // Only the connection string, which may hold a password, is confidential.
-  if (table != nullptr && table->is_virtual && table->name == "pg_subscription" &&
-      column != ColumnNumberOf(relation, "subconninfo")) {
-    held.granted |= privilege::kSelect;
-  }
+  if (table != nullptr && table->is_virtual && !access.acl.has_value())
+    return HeldOnColumn(roles, role, relation, InitialAccessOf(*table), column);
+  const Roles::Held held = HeldOnRelation(roles, role, relation, access);
   const auto own = access.columns.find(column);
   if (own == access.columns.end()) return held;
   const Roles::Held more = HeldByList(roles, role, relation, own->second);

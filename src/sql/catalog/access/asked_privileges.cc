@@ -50,6 +50,10 @@ Privileges PrivilegesOf(char kind) {
 SqlResult<std::vector<AskedPrivilege>> AskedPrivileges(std::string_view text, char kind) {
   std::vector<AskedPrivilege> out;
   for (const auto& [word, option] : Split(text)) {
+    if (kind == 'r' && absl::EqualsIgnoreCase(word, "maintain")) {
+      out.push_back({kAskedMaintain, option});
+      continue;
+    }
     const std::optional<Privileges> privilege = PrivilegeByName(absl::AsciiStrToLower(word));
     if (!privilege.has_value() || (*privilege & PrivilegesOf(kind)) == 0) return Unrecognized(word);
     out.push_back({*privilege, option});

@@ -10,6 +10,9 @@
 
 namespace steno::sql {
 
+// MAINTAIN, which no list has: owners and the members of pg_maintain hold it.
+inline constexpr Privileges kAskedMaintain = Privileges{1} << 31;
+
 struct AskedPrivilege {
   Privileges privilege = 0;
   bool grantable = false;

@@ -89,11 +89,14 @@ struct DefaultPrivileges {
   friend bool operator==(const DefaultPrivileges&, const DefaultPrivileges&) = default;
 };
 
+class BuiltinAccess;  // builtin_access.h
+
 // What the catalog has stored.
 struct StoredRoles {
   std::vector<RoleDescriptor> roles;
   std::map<DescriptorId, PlaceAccess> places;
   std::vector<DefaultPrivileges> defaults;
+  std::map<DescriptorId, std::shared_ptr<const BuiltinAccess>> builtins;  // by database
   std::string secret;         // of the cluster, for who must not learn which roles there are
   kv::Timestamp changed_at;   // zero: never, or by the transaction that asks
   kv::Timestamp extended_at;  // when something was added that changes nothing for others

@@ -55,15 +55,6 @@ bool HasInputs(const FunctionDef& function, std::vector<TypeId> inputs) {
   return function.params == inputs;
 }
 
-// Whether PostgreSQL has one function with defaults in place of the overloads of this name.
-bool HasDefaultsInPostgres(std::string_view name) {
-  constexpr std::string_view kNames[] = {
-      "is_normalized", "json_populate_record", "json_populate_recordset", "jsonb_insert",
-      "jsonb_set",     "jsonb_set_lax",        "make_interval",           "normalize",
-      "parse_ident",   "pg_terminate_backend"};
-  return name.starts_with("jsonb_path_") || std::ranges::count(kNames, name) > 0;
-}
-
 // Whether calls find a built-in function with this signature before a user's, whoever owns that.
 bool IsOriginalBuiltin(const std::string& name, const NameLookup::Inputs& inputs) {
   if (!inputs.has_value() || HasDefaultsInPostgres(name)) return false;
@@ -175,6 +166,15 @@ SqlResult<uint32_t> NameLookup::TypeOid(std::string_view text) const {
   const bool array = !type.array_bounds.empty();
   if (const uint32_t oid = FindType(type.names, array); oid != 0) return oid;
   return UnknownType(absl::StrJoin(type.names, ".") + (array ? "[]" : ""));
+}
+
+bool HasDefaultsInPostgres(std::string_view name) {
+  constexpr std::string_view kNames[] = {
+      "is_normalized", "json_populate_record", "json_populate_recordset", "jsonb_insert",
+      "jsonb_set",     "jsonb_set_lax",        "make_interval",           "normalize",
+      "parse_ident",   "pg_terminate_backend"};
+  return name.starts_with("jsonb_path_") || name == "pg_stat_statements_reset" ||
+         std::ranges::count(kNames, name) > 0;
 }
 
 std::vector<TypeId> DeclaredInputs(const Routine& routine) {

@@ -55,6 +55,9 @@ class NameLookup {
   mutable DescriptorId path_role_ = 0;  // whose privileges have ordered search_path_
 };
 
+// Whether PostgreSQL has one function with defaults in place of the overloads of this name.
+bool HasDefaultsInPostgres(std::string_view name);
+
 // The types of pg_proc.proargtypes.
 std::vector<TypeId> DeclaredInputs(const Routine& routine);
 

@@ -121,15 +121,6 @@ const SystemFunction* FindSystemFunction(std::string_view name) {
   return found == all.end() ? nullptr : &*found;
 }
 
-std::string ArgumentsOf(const SystemFunction& function, std::string_view separator) {
-  std::string out;
-  for (const TypeId type : function.params) {
-    if (!out.empty()) out += separator;
-    out += FormatType(type);
-  }
-  return out;
-}
-
 TypeFunctions FunctionsOfType(TypeId type) {
   if (IsTrueArray(type)) {
     const TypeFunctions of_element = FunctionsOfType(ElementOf(type));

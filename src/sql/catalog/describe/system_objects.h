@@ -28,8 +28,6 @@ std::span<const SystemFunction> SystemFunctions();
 const SystemFunction* FindSystemFunction(uint32_t oid);
 // The first of that name.
 const SystemFunction* FindSystemFunction(std::string_view name);
-// "cstring, oid, integer"
-std::string ArgumentsOf(const SystemFunction& function, std::string_view separator);
 
 // OIDs of functions; 0: there is none.
 struct TypeFunctions {

@@ -8,6 +8,7 @@
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/stored_relations.h"
@@ -35,7 +36,7 @@ void ForEachRole(const VirtualContext& context, Fn fn) {
   }
 }
 
-// The columns that pg_roles and pg_authid share. Verifiers are shown to nobody.
+// The columns that pg_roles and pg_authid share.
 void SetRole(const RoleDescriptor& role, RowMaker& row) {
   row.Int("oid", role.id)
       .Text("rolname", role.name)
@@ -83,6 +84,7 @@ void FillRoles(const VirtualContext& context, RowMaker& row) {
 void FillAuthid(const VirtualContext& context, RowMaker& row) {
   ForEachRole(context, [&](const RoleDescriptor& role) {
     SetRole(role, row);
+    if (!role.password.empty()) row.Text("rolpassword", role.password);
     row.Emit();
   });
 }
@@ -98,6 +100,7 @@ void FillUsers(const VirtualContext& context, RowMaker& row) {
         .Bool("userepl", role.replicates)
         .Bool("usebypassrls", role.bypasses_rows);
     if (!kShadow) row.Text("passwd", kHidden);
+    if (kShadow && !role.password.empty()) row.Text("passwd", role.password);
     if (role.valid_until.has_value()) row.Int("valuntil", *role.valid_until);
     row.Emit();
   });
@@ -293,7 +296,8 @@ template <bool kPublics>
 void FillTableGrants(const VirtualContext& context, RowMaker& row) {
   const std::string database = DatabaseName(context.snapshot, context.database_id);
   ForEachTableOrView(context, [&](const Relation& relation) {
-    const Acl acl = AclOf(relation, context.snapshot.AccessOf(IdOf(relation)));
+    const Acl acl =
+        AclOf(relation, AccessInDatabase(context.snapshot, context.database_id, IdOf(relation)));
     ForEachGrant(context, acl, OwnerOf(relation), kPublics,
                  [&](const AclItem& item, Privileges bit, bool grantable) {
                    SetGrant(context, item, bit, grantable, row);
@@ -310,7 +314,8 @@ template <bool kPublics>
 void FillColumnGrants(const VirtualContext& context, RowMaker& row) {
   const std::string database = DatabaseName(context.snapshot, context.database_id);
   ForEachTableOrView(context, [&](const Relation& relation) {
-    const RelationAccess& access = context.snapshot.AccessOf(IdOf(relation));
+    const RelationAccess& access =
+        AccessInDatabase(context.snapshot, context.database_id, IdOf(relation));
     const Acl whole = AclOf(relation, access);
     const auto emit = [&](uint32_t number, const std::string& name) {
       Acl acl = whole;

@@ -6,12 +6,14 @@
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/domain_arrays.h"
+#include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/information_facts.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/types/datetime/datetime.h"
@@ -122,6 +124,17 @@ void FillTypeClass(const TypeDescriptor& type, RowMaker& row) {
       .Emit();
 }
 
+// A dump must name an extension's table where PostgreSQL has it, if it has privileges to write.
+DescriptorId ShownSchemaOfTable(const VirtualContext& context, const TableDescriptor& table,
+                                const RelationAccess& access) {
+  if (!table.is_virtual || !access.acl.has_value()) return table.schema_id;
+  const std::string_view extension = ExtensionOfTable(table);
+  const bool is_created =
+      !extension.empty() &&
+      !SchemaOfCreatedExtension(context.snapshot, context.database_id, extension).empty();
+  return is_created ? SchemaOfExtension(context, extension) : table.schema_id;
+}
+
 void FillTableClasses(const VirtualContext& context, RowMaker& row) {
   const std::map<DescriptorId, std::string> bounds = BoundTexts(context);
   ForEachTable(context, [&](const TableDescriptor& table) {
@@ -130,9 +143,11 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
                                      [&](const auto& i) { return IsShown(table, i); });
     const DescriptorId tablespace =
         ShownTablespaceOid(context.snapshot, context.database_id, table.key_id());
+    const RelationAccess& access =
+        AccessInDatabase(context.snapshot, context.database_id, table.id);
     row.Int("oid", table.id)
         .Text("relname", table.name)
-        .Int("relnamespace", table.schema_id)
+        .Int("relnamespace", ShownSchemaOfTable(context, table, access))
         .Int("relowner", table.owner)
         .Int("reltype", table.is_virtual ? 0 : RowTypeOid(table.id))
         .Int("reloftype", table.of_type_oid())
@@ -142,9 +157,9 @@ void FillTableClasses(const VirtualContext& context, RowMaker& row) {
         .Bool("relispartition", table.partition_of != 0)
         .Bool("relhassubclass", !table.partitioning.partitions.empty())
         .Set("reltuples", Datum::Double(-1))
-        .Set("relacl", AclDatum(context.snapshot, context.snapshot.AccessOf(table.id).acl))
-        .Bool("relrowsecurity", context.snapshot.AccessOf(table.id).row_security)
-        .Bool("relforcerowsecurity", context.snapshot.AccessOf(table.id).forced_row_security)
+        .Set("relacl", AclDatum(context.snapshot, access.acl))
+        .Bool("relrowsecurity", access.row_security)
+        .Bool("relforcerowsecurity", access.forced_row_security)
         .Bool("relhasindex", shown > 0)
         .Char("relpersistence", IsTemporary(table.id) ? 't' : 'p')
         .Char("relkind", table.is_materialized_view() ? 'm'
@@ -206,13 +221,6 @@ void FillClass(const VirtualContext& context, RowMaker& row) {
   });
 }
 
-// Who may do what with the schemas of the system.
-Acl OpenSchemaAcl() {
-  Acl open = DefaultAcl(ObjectClass::kSchema, kRootRoleId);
-  open.push_back({kPublicRole, kRootRoleId, privilege::kUsage, 0});
-  return open;
-}
-
 // What CREATE EXTENSION pg_cron grants. Without it, dumps would omit revocations from PUBLIC.
 void EmitCronInitPrivs(const VirtualContext& context, RowMaker& row) {
   const CronMembers members = FindCronMembers(context.snapshot, context.database_id);
@@ -238,24 +246,18 @@ void EmitCronInitPrivs(const VirtualContext& context, RowMaker& row) {
 
 // What every database begins with, and dumps therefore leave out.
 void FillInitPrivs(const VirtualContext& context, RowMaker& row) {
-  for (const DescriptorId id : {kPgCatalogId, kInformationSchemaId}) {
-    row.Int("objoid", id)
-        .Int("classoid", kSchemaClass)
-        .Char("privtype", 'i')
-        .Set("initprivs", AclDatum(context.snapshot, OpenSchemaAcl()))
-        .Emit();
-  }
+  EmitBuiltinInitPrivs(context, row);
   EmitCronInitPrivs(context, row);
 }
 
 void FillNamespace(const VirtualContext& context, RowMaker& row) {
-  const Acl open = OpenSchemaAcl();
-  for (const auto& [id, name] : {std::pair(kPgCatalogId, "pg_catalog"),
-                                 std::pair(kInformationSchemaId, "information_schema")}) {
+  for (const DescriptorId id : {kPgCatalogId, kInformationSchemaId}) {
+    const BuiltinObject schema = BuiltinSchemaObject(id);
+    const Acl acl = ChangedAclOf(context, schema).value_or(InitialAclOf(schema));
     row.Int("oid", id)
-        .Text("nspname", name)
+        .Text("nspname", schema.name)
         .Int("nspowner", kRootRoleId)
-        .Set("nspacl", AclDatum(context.snapshot, open))
+        .Set("nspacl", AclDatum(context.snapshot, acl))
         .Emit();
   }
   for (const SchemaDescriptor& schema : context.snapshot.schemas) {
@@ -327,7 +329,8 @@ void EmitDroppedAttribute(const VirtualContext& context, RowMaker& row, Descript
 
 void FillAttribute(const VirtualContext& context, RowMaker& row) {
   const auto acl_of = [&](DescriptorId relation, uint32_t column) {
-    const std::map<uint32_t, Acl>& columns = context.snapshot.AccessOf(relation).columns;
+    const std::map<uint32_t, Acl>& columns =
+        AccessInDatabase(context.snapshot, context.database_id, relation).columns;
     const auto acl = columns.find(column);
     return acl == columns.end() ? Datum::Null() : AclDatum(context.snapshot, acl->second);
   };

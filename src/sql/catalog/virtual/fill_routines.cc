@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/event_triggers.h"
+#include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
@@ -273,6 +274,16 @@ uint32_t OidOfSupport(const Routine::Aggregate::Function& function) {
 }
 
 void FillAggregate(const VirtualContext& context, RowMaker& row) {
+  // pg_dump reads the row of each aggregate whose privileges it writes.
+  ForEachChangedFunction(context, [&](const BuiltinFunction& function) {
+    if (!function.is_aggregate) return;
+    row.Int("aggfnoid", function.oid)
+        .Char("aggkind", 'n')
+        .Char("aggfinalmodify", 'r')
+        .Char("aggmfinalmodify", 'r')
+        .Int("aggtranstype", static_cast<int64_t>(function.result))
+        .Emit();
+  });
   ForEachRoutine(context, [&](const RoutineDescriptor&, const Routine& routine) {
     if (!routine.aggregate.has_value()) return;
     const Routine::Aggregate& aggregate = *routine.aggregate;
@@ -355,6 +366,7 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
     const RelationAccess& access = context.snapshot.AccessOf(all.id);
     const auto acl = access.columns.find(routine.oid);
     if (acl != access.columns.end()) row.Set("proacl", AclDatum(context.snapshot, acl->second));
+    if (all.id < kFirstUserId) SetBuiltinFunctionAcl(context, routine.oid, row);
     row.Emit();
   };
   ForEachRoutine(context, emit);

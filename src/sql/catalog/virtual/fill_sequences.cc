@@ -13,6 +13,7 @@
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/vector_classes.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/relation_facts.h"
 #include "sql/types/extension_types.h"
@@ -276,6 +277,25 @@ void EmitUnaccent(const VirtualContext& context, RowMaker& row) {
                  extension, 'e', row);
 }
 
+// What pg_proc and pg_class show in an extension's schema. Dumps have only their privileges.
+void EmitChangedMembers(const VirtualContext& context, RowMaker& row) {
+  ForEachChangedFunction(context, [&](const BuiltinFunction& function) {
+    if (const Extension* const owner = ShownExtensionOf(context, function))
+      EmitDependency({kRoutineClass, function.oid}, {kExtensionClass, owner->shown_oid()}, 'e',
+                     row);
+  });
+  const BuiltinAccess& access = BuiltinAccessOf(*context.snapshot.roles, context.database_id);
+  for (const auto& [object, acl] : access.acls()) {
+    const TablePtr table = object.column.empty() ? TableOfBuiltin(object) : nullptr;
+    const Extension* const owner =
+        table == nullptr ? nullptr : FindExtension(ExtensionOfTable(*table));
+    if (owner == nullptr ||
+        !context.snapshot.comments.contains(MarkOf(*owner, context.database_id)))
+      continue;
+    EmitDependency({kRelationClass, table->id}, {kExtensionClass, owner->shown_oid()}, 'e', row);
+  }
+}
+
 void EmitCronMembers(const VirtualContext& context, RowMaker& row) {
   const CronMembers members = FindCronMembers(context.snapshot, context.database_id);
   if (members.schema == 0) return;
@@ -293,6 +313,7 @@ void FillDepend(const VirtualContext& context, RowMaker& row) {
   EmitCronMembers(context, row);
   EmitUnaccent(context, row);
   EmitVectorClasses(context, row);
+  EmitChangedMembers(context, row);
   for (const EventTrigger& one : EventTriggersOf(context.snapshot, context.database_id)) {
     EmitDependency({kEventTriggerClass, one.oid}, {kRoutineClass, one.function_oid}, 'n', row);
   }

@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/vector_classes.h"
+#include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/aggregates/window_function.h"
@@ -145,6 +146,8 @@ void FillType(const VirtualContext& context, RowMaker& row) {
         .Text("typname", type.name)
         .Int("typnamespace", SchemaOfExtension(context, ExtensionOfType(type.id)))
         .Int("typowner", kRootRoleId)
+        .Set("typacl",
+             AclDatum(context.snapshot, ChangedAclOf(context, BuiltinTypeObject(type.id))))
         .Int("typlen", type.length)
         .Bool("typbyval", type.by_value)
         .Char("typtype", type.kind)
@@ -162,8 +165,9 @@ void FillType(const VirtualContext& context, RowMaker& row) {
   }
 }
 
-void EmitProc(RowMaker& row, uint32_t oid, std::string_view name, const std::vector<TypeId>& params,
-              TypeId result, char kind, bool set, Volatility volatility) {
+void EmitProc(const VirtualContext& context, RowMaker& row, uint32_t oid, std::string_view name,
+              const std::vector<TypeId>& params, TypeId result, char kind, bool set,
+              Volatility volatility) {
   std::vector<Datum> types;
   for (TypeId type : params) types.push_back(Datum::Int(static_cast<int64_t>(type)));
   constexpr char kLetters[] = {'i', 's', 'v'};
@@ -181,29 +185,31 @@ void EmitProc(RowMaker& row, uint32_t oid, std::string_view name, const std::vec
       .Int("pronargs", static_cast<int64_t>(params.size()))
       .Int("prorettype", static_cast<int64_t>(result))
       .Set("proargtypes", Datum::FromArray(ArrayValue::Of(TypeId::kOid, std::move(types), 0)))
-      .Text("prosrc", name)
-      .Emit();
+      .Text("prosrc", name);
+  SetBuiltinFunctionAcl(context, oid, row);
+  row.Emit();
 }
 
 void FillProc(const VirtualContext& context, RowMaker& row) {
   FillOwnRoutines(context, row);
   for (const FunctionDef* f : AllFunctions()) {
     if (HasHiddenType(context, f->params) || IsHiddenType(context, f->result)) continue;
-    EmitProc(row, f->oid, f->name, f->params, f->result, 'f', f->set_kernel != nullptr,
+    EmitProc(context, row, f->oid, f->name, f->params, f->result, 'f', f->set_kernel != nullptr,
              f->volatility);
   }
   for (const AggregateDef* a : AllAggregates()) {
     if (HasHiddenType(context, a->params)) continue;
-    EmitProc(row, a->oid, a->name, a->params, a->result, 'a', false, Volatility::kImmutable);
+    EmitProc(context, row, a->oid, a->name, a->params, a->result, 'a', false,
+             Volatility::kImmutable);
   }
   for (const WindowFunctionDef& w : AllWindowFunctions()) {
-    EmitProc(row, w.oid, w.name, w.params, w.result, 'w', false, Volatility::kImmutable);
+    EmitProc(context, row, w.oid, w.name, w.params, w.result, 'w', false, Volatility::kImmutable);
   }
   for (const SystemFunction& f : SystemFunctions()) {
     const Volatility volatility = f.volatility == 'i'   ? Volatility::kImmutable
                                   : f.volatility == 's' ? Volatility::kStable
                                                         : Volatility::kVolatile;
-    EmitProc(row, f.oid, f.name, f.params, f.result, 'f', false, volatility);
+    EmitProc(context, row, f.oid, f.name, f.params, f.result, 'f', false, volatility);
   }
 }
 

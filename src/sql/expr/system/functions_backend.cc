@@ -79,10 +79,10 @@ Datum BlockingPids(CallFrame& f) {
 }
 
 Datum ResetStatements(CallFrame& f) {
-  constexpr uint32_t kRoot = 10;
-  const SqlResult<bool> allowed = f.context.catalog->HasRole(std::nullopt, kRoot, "MEMBER");
+  const SqlResult<std::optional<bool>> allowed = f.context.catalog->HasPrivilege(
+      {.kind = 'f', .oid = f.call->function->oid, .privileges = "EXECUTE"});
   if (!allowed.has_value()) return f.Fail(allowed.error());
-  if (!*allowed) {
+  if (!allowed->value_or(false)) {
     return f.Fail(
         errors::InsufficientPrivilege("permission denied for function pg_stat_statements_reset"));
   }

@@ -255,6 +255,58 @@ Task<SqlStatus> GrantOnRelation(const Change* change, Relation relation, SchemaC
   co_return SqlStatus();
 }
 
+// Changes a list that has no parts. `kind`: "schema".
+SqlStatus ChangeList(const Change& change, const Roles& roles, DescriptorId owner,
+                     const std::string& kind, const std::string& name, Acl* acl,
+                     SchemaContext* context) {
+  const DescriptorId user = context->scope.user;
+  const DescriptorId database = context->scope.database_id;
+  const auto [grantor, may] =
+      BestGrantorInDatabase(roles, database, user, owner, *acl, change.whole);
+  const Privileges held = HeldInDatabase(roles, database, user, owner, *acl).granted;
+  RETURN_IF_ERROR(TellOfOthers(change, change.whole, may, held, kind, name, context));
+  return may == 0 ? SqlStatus() : Apply(change, may, grantor, owner, roles, acl);
+}
+
+Task<SqlStatus> GrantOnBuiltins(const Change* change, BuiltinObjects objects,
+                                SchemaContext* context) {
+  if (objects.empty()) co_return SqlStatus();
+  std::function<SqlStatus(const Roles&, BuiltinAcls*)> apply = [&](const Roles& roles,
+                                                                   BuiltinAcls* acls) -> SqlStatus {
+    for (const BuiltinObject& object : objects) {
+      RelationAccess access = AccessOfBuiltin(*acls, object);
+      if (const TablePtr table = TableOfBuiltin(object)) {
+        RelationChange one(*change, roles, table, std::move(access), context);
+        RETURN_IF_ERROR(one.Run());
+        SetAccessOfBuiltin(object, one.access, acls);
+        continue;
+      }
+      Acl acl = access.acl.value_or(Acl());
+      RETURN_IF_ERROR(ChangeList(*change, roles, kRootRoleId, KindOfBuiltin(object),
+                                 ShortNameOfBuiltin(object), &acl, context));
+      SetAccessOfBuiltin(object, {.acl = std::move(acl)}, acls);
+    }
+    return {};
+  };
+  co_return co_await ChangeBuiltinAcls(std::move(apply), context);
+}
+
+// Handles the built-in objects among the statement's names. Returns the names that remain.
+Task<SqlResult<std::vector<ast::QualifiedName>>> GrantOnFixedNames(const Change* change,
+                                                                   ObjectClass object,
+                                                                   SchemaContext* context) {
+  const ast::GrantStatement* const grant = change->statement;
+  std::vector<ast::QualifiedName> others;
+  for (const ast::QualifiedName& name : grant->names) {
+    CO_ASSIGN_OR_RETURN(BuiltinObjects builtins,
+                        co_await FindBuiltinTargets(grant, object, name, context));
+    if (grant->all_in_schema ? !IsSystemSchema(name.name) : builtins.empty())
+      others.push_back(name);
+    CO_RETURN_IF_ERROR(co_await GrantOnBuiltins(change, std::move(builtins), context));
+  }
+  co_return others;
+}
+
 // `kind`: "schema".
 Task<SqlStatus> GrantOnPlace(const Change* change, DescriptorId id, DescriptorId database,
                              std::string kind, std::string name, SchemaContext* context) {
@@ -304,18 +356,12 @@ Task<SqlStatus> GrantOnLanguages(const Change* change, const ast::GrantStatement
 
 Task<SqlStatus> GrantOnLargeObjects(const Change* change, const Roles* roles,
                                     SchemaContext* context) {
-  const DescriptorId user = context->scope.user;
-  const DescriptorId database = context->scope.database_id;
   for (const ast::QualifiedName& name : change->statement->names) {
     CO_ASSIGN_OR_RETURN(LargeObject object, co_await LockLargeObject(name.name, context));
     Acl acl = object.privileges();
-    const Roles::Grantor grantor =
-        BestGrantorInDatabase(*roles, database, user, object.owner, acl, change->whole);
-    const Privileges held = HeldInDatabase(*roles, database, user, object.owner, acl).granted;
-    CO_RETURN_IF_ERROR(TellOfOthers(*change, change->whole, grantor.may, held, "large object",
-                                    name.name, context));
-    if (grantor.may == 0) continue;
-    CO_RETURN_IF_ERROR(Apply(*change, grantor.may, grantor.role, object.owner, *roles, &acl));
+    CO_RETURN_IF_ERROR(
+        ChangeList(*change, *roles, object.owner, "large object", name.name, &acl, context));
+    if (acl == object.privileges()) continue;
     object.acl = std::move(acl);
     LargeObjectsOf(*context).Put(object);
   }
@@ -350,12 +396,11 @@ Task<SqlResult<DescriptorId>> FindSchemaOf(std::string name, SchemaContext* cont
 
 // The relations that the statement names.
 Task<SqlResult<std::vector<Relation>>> TargetsOf(const ast::GrantStatement* grant,
+                                                 std::vector<ast::QualifiedName> names,
                                                  ObjectClass object, SchemaContext* context) {
   std::vector<Relation> targets;
-  for (const ast::QualifiedName& name : grant->names) {
+  for (const ast::QualifiedName& name : names) {
     if (grant->all_in_schema) {
-      CO_RETURN_IF_ERROR(co_await WarnOfFixedObjects(grant, object, name.name, context));
-      if (IsSystemSchema(name.name)) continue;
       CO_ASSIGN_OR_RETURN(const DescriptorId schema, co_await FindSchemaOf(name.name, context));
       CO_RETURN_IF_ERROR(
           co_await CheckPlace(schema, "schema " + name.name, privilege::kUsage, context));
@@ -368,11 +413,8 @@ Task<SqlResult<std::vector<Relation>>> TargetsOf(const ast::GrantStatement* gran
       continue;
     }
     CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(name, context));
-    if (!found.has_value() && object == ObjectClass::kType) {
-      const bool system = name.schema.empty() && TypeByName(name.name).has_value();
-      co_return system ? Unsupported("GRANT on types that nobody made")
-                       : errors::UndefinedType(name.name);
-    }
+    if (!found.has_value() && object == ObjectClass::kType)
+      co_return errors::UndefinedType(name.name);
     if (!found.has_value()) co_return errors::UndefinedTable(Dotted(name));
     if (found->entry.kind == NamespaceEntry::Kind::kIndex) {
       co_return errors::Make(sqlstate::kWrongObjectType,
@@ -416,12 +458,12 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
     CO_RETURN_IF_ERROR(done);
     co_return tag;
   }
+  CO_ASSIGN_OR_RETURN(std::vector<ast::QualifiedName> names,
+                      co_await GrantOnFixedNames(&change, object, context));
   if (object == ObjectClass::kSchema || object == ObjectClass::kDatabase) {
-    for (const ast::QualifiedName& name : grant->names) {
+    for (const ast::QualifiedName& name : names) {
       DescriptorId id = 0;
       if (object == ObjectClass::kSchema) {
-        CO_RETURN_IF_ERROR(co_await WarnOfFixedSchema(grant, change.whole, name.name, context));
-        if (IsSystemSchema(name.name)) continue;
         CO_ASSIGN_OR_RETURN(id, co_await FindSchemaOf(name.name, context));
       } else {
         CO_ASSIGN_OR_RETURN(const auto found,
@@ -437,7 +479,7 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
     co_return tag;
   }
   CO_ASSIGN_OR_RETURN(const std::vector<Relation> targets,
-                      co_await TargetsOf(grant, object, context));
+                      co_await TargetsOf(grant, std::move(names), object, context));
   for (const Relation& target : targets) {
     if (const RoutinePtr routines = AsRoutine(target)) {
       done = co_await GrantOnRoutines(grant, routines, context);
@@ -447,6 +489,20 @@ Task<SqlResult<std::string>> Grant(const ast::GrantStatement* grant, SchemaConte
     CO_RETURN_IF_ERROR(done);
   }
   co_return tag;
+}
+
+Task<SqlStatus> GrantOnBuiltinFunctions(const ast::RoutineStatement* statement,
+                                        BuiltinObjects functions, SchemaContext* context) {
+  ast::GrantStatement grant;
+  grant.revoke = statement->op == ast::RoutineStatement::Op::kRevoke;
+  (grant.revoke ? grant.option_only : grant.with_option) = statement->with_option;
+  grant.privileges.push_back({"execute", {}});
+  grant.roles = statement->roles;
+  grant.behavior = statement->behavior;
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const Change change,
+                      ChangeOf(grant, ObjectClass::kFunction, *roles, *context));
+  co_return co_await GrantOnBuiltins(&change, std::move(functions), context);
 }
 
 namespace {

@@ -6,6 +6,7 @@
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/schema/access/builtin_privileges.h"
 #include "sql/schema/access/memberships.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
@@ -260,6 +261,24 @@ SqlStatus TakeRightsOnTablespaces(const CatalogSnapshot& catalog, GrantRemover* 
   return {};
 }
 
+Task<SqlStatus> TakeRightsOnBuiltins(GrantRemover* remover, SchemaContext* context) {
+  std::function<SqlStatus(const Roles&, BuiltinAcls*)> take =
+      [remover](const Roles&, BuiltinAcls* acls) -> SqlStatus {
+    for (const auto& [object, unused] : BuiltinAcls(*acls)) {
+      if (!object.column.empty()) continue;
+      RelationAccess access = AccessOfBuiltin(*acls, object);
+      ASSIGN_OR_RETURN(access.acl, remover->Without(kRootRoleId, access.acl.value_or(Acl())));
+      for (auto& [column, acl] : access.columns) {
+        ASSIGN_OR_RETURN(acl, remover->Without(kRootRoleId, acl));
+      }
+      std::erase_if(access.columns, [](const auto& column) { return column.second.empty(); });
+      SetAccessOfBuiltin(object, access, acls);
+    }
+    return {};
+  };
+  return ChangeBuiltinAcls(std::move(take), context);
+}
+
 // Takes away what the roles were granted in this database and on shared objects, and what they
 // grant to come in this one.
 Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const CatalogSnapshot* catalog,
@@ -270,6 +289,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
   CO_ASSIGN_OR_RETURN(const RoleRules rules, co_await RoleRulesOf(context));
   GrantRemover remover(*roles, all, rules, *context);
   CO_RETURN_IF_ERROR(co_await TakeRightsOnLargeObjects(&remover, context));
+  CO_RETURN_IF_ERROR(co_await TakeRightsOnBuiltins(&remover, context));
   CO_RETURN_IF_ERROR(TakeRightsOnTablespaces(*catalog, &remover, context->txn));
   const DescriptorId here = context->scope.database_id;
   for (const auto& [id, outdated] : catalog->access) {

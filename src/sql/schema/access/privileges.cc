@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/catalog/access/builtin_access.h"
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/access/session_role.h"
@@ -13,6 +14,7 @@
 #include "sql/parser/role_keywords.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -202,6 +204,11 @@ Task<SqlStatus> CheckIsSuperuser(std::string denial, SchemaContext* context) {
   co_return errors::InsufficientPrivilege(std::move(denial));
 }
 
+SqlError NeedsFinalizing(const std::string& what) {
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState, what + " needs cluster format 9")
+      .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
+}
+
 SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role) {
   if (roles.MayBecome(user, role)) return {};
   const char* const lacks = roles.IsMember(user, role) ? "able to SET ROLE" : "member of role";
@@ -233,10 +240,13 @@ Task<SqlStatus> CheckPlace(DescriptorId place, std::string what, Privileges need
   co_return needed == 0 ? MustOwn(what) : Denied(what);
 }
 
-void AddOwnType(const Type& type, DescriptorId domain, AskedTypes* types) {
+void AddAskedType(const Type& type, DescriptorId domain, AskedTypes* types) {
   const bool of_relation = RelationOfRowType(static_cast<uint32_t>(type.id)) != 0;
   if (IsOwnType(type.id) && !of_relation) types->insert(static_cast<DescriptorId>(EnumOf(type.id)));
   if (domain != 0) types->insert(StoredDomainOf(domain));
+  if (domain != 0 || IsOwnType(type.id) || type.id == TypeId::kInvalid) return;
+  const TypeId plain = Uncollated(IsTrueArray(type.id) ? ElementOf(type.id) : type.id);
+  types->insert(static_cast<DescriptorId>(plain));
 }
 
 Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context) {
@@ -244,6 +254,11 @@ Task<SqlStatus> CheckMayUse(AskedTypes types, SchemaContext* context) {
   if (user == kRootRoleId || types.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   for (const DescriptorId id : types) {
+    if (!IsOwnType(TypeId{id}) && FindType(TypeId{id}) != nullptr) {
+      CO_RETURN_IF_ERROR(CheckMayUseBuiltin(*roles, context->scope.database_id, user,
+                                            BuiltinTypeObject(TypeId{id})));
+      continue;
+    }
     CO_ASSIGN_OR_RETURN(const CatalogView::Loaded loaded,
                         co_await context->catalog->LoadRelation(context->txn, id));
     if (!loaded.relation.has_value()) continue;  // dropped by this very statement
@@ -288,15 +303,16 @@ AskedTypes AskedTypesOf(const Relation& relation) {
   AskedTypes types;
   if (const TablePtr table = AsTable(relation)) {
     for (const ColumnDescriptor& column : table->columns) {
-      AddOwnType(column.type, column.domain, &types);
+      if (!column.hidden || IsOwnType(column.type.id))
+        AddAskedType(column.type, column.domain, &types);
     }
   }
   if (const ViewPtr view = AsView(relation)) {
-    for (const ViewDescriptor::Column& column : view->columns) AddOwnType(column.type, 0, &types);
+    for (const ViewDescriptor::Column& column : view->columns) AddAskedType(column.type, 0, &types);
   }
   if (const TypePtr type = AsType(relation)) {
-    AddOwnType(type->base, type->base_domain, &types);
-    for (const TypeField& field : type->fields) AddOwnType(field.type, field.domain, &types);
+    AddAskedType(type->base, type->base_domain, &types);
+    for (const TypeField& field : type->fields) AddAskedType(field.type, field.domain, &types);
   }
   return types;
 }

@@ -66,9 +66,12 @@ Task<SqlStatus> CheckIsSuperuser(std::string denial, SchemaContext* context);
 // 42501 unless `user` may SET ROLE to `role`.
 SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role);
 
-// The types that users made which something of a descriptor has, by their ids.
+// 55000 for something that is stored only from cluster format 9 on.
+SqlError NeedsFinalizing(const std::string& what);
+
+// The types that something of a descriptor has, by their ids.
 using AskedTypes = std::set<DescriptorId>;
-void AddOwnType(const Type& type, DescriptorId domain, AskedTypes* types);
+void AddAskedType(const Type& type, DescriptorId domain, AskedTypes* types);
 AskedTypes AskedTypesOf(const Relation& relation);
 AskedTypes AskedTypesOf(const Routine& routine);
 // 42501 where the user may not define anything that has one of them. Who only computes with values

@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "auth/verifier.h"
+#include "sql/catalog/access/builtin_access.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/objects/event_triggers.h"
@@ -301,6 +302,11 @@ class Leftovers {
     for (const SchemaDescriptor& schema : catalog_.schemas) Add(schema.id, "schema " + schema.name);
     for (const DatabaseDescriptor& database : catalog_.databases) {
       Add(database.id, "database " + database.name);
+      for (const auto& [object, acl] : BuiltinAccessOf(roles, database.id).acls()) {
+        if (!Mentions(acl, role_)) continue;
+        Line(fmt::format("privileges for {} {} in database {}", KindOfBuiltin(object), object.name,
+                         database.name));
+      }
       for (const EventTrigger& trigger : EventTriggersOf(catalog_, database.id)) {
         if (trigger.owner == role_) Line("owner of event trigger " + trigger.name);
       }

@@ -8,6 +8,7 @@
 
 #include "kv/api/keys.h"
 #include "kv/api/sorted_rows.h"
+#include "sql/catalog/access/builtin_records.h"
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/dependencies.h"
@@ -97,6 +98,7 @@ class DatabaseCopy {
     CopyEventTriggers();
     CopyExtensions();
     CopyLanguagePrivileges();
+    CopyBuiltinPrivileges();
     CopyDefaultPrivileges();
     const auto arrived = co_await txn_->BulkWrite({}, /*must_be_absent=*/false);
     if (!arrived.has_value()) co_return FromKvError(arrived.error());
@@ -320,6 +322,11 @@ class DatabaseCopy {
       access.database = ids_.PlaceId(source_);
       PutPlace(txn_, LanguagePlace(language.oid, access.database), access);
     }
+  }
+
+  void CopyBuiltinPrivileges() {
+    const BuiltinAcls& acls = BuiltinAccessOf(*catalog_.roles, source_).acls();
+    if (!acls.empty()) PutBuiltinAcls(txn_, ids_.PlaceId(source_), acls);
   }
 
   void CopyDefaultPrivileges() {

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "sql/catalog/access/builtin_records.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/bootstrap.h"
@@ -374,6 +375,7 @@ Task<SqlStatus> DropDatabase(const ObjectCommand* drop, CatalogObjects objects,
   for (const Language& language : kLanguages) {
     if (language.trusted) DeletePlace(context->txn, LanguagePlace(language.oid, id));
   }
+  if (context->format >= ClusterFormat::kNinth) PutBuiltinAcls(context->txn, id, {});
   DeletePrivilegeVersion(context->txn, id);
   context->changes->changed = true;
   if (drop->force) context->changes->left_database = id;

@@ -5,6 +5,7 @@
 
 #include "sql/catalog/objects/cron_objects.h"
 #include "sql/catalog/objects/extensions.h"
+#include "sql/schema/access/builtin_privileges.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/event/ddl_effects.h"
@@ -111,6 +112,7 @@ Task<SqlStatus> DropExtensions(const ObjectCommand* command, CatalogObjects obje
         co_await DropUsersOfExtension(object.name, std::move(columns), command->behavior, context));
     PutComment(context->txn, MarkOf(*extension, database), std::nullopt);
     PutComment(context->txn, SchemaMarkOf(*extension, database), std::nullopt);
+    CO_RETURN_IF_ERROR(co_await ResetPrivilegesOfExtension(extension->name, context));
     if (extension->name == kCronExtension) {
       CO_RETURN_IF_ERROR(co_await DropCronObjects(command->behavior, context));
     }
@@ -247,6 +249,7 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
     } else if (!create->schema.empty()) {
       CO_RETURN_IF_ERROR(co_await PlaceNewExtension(extension, create->schema, context));
     }
+    CO_RETURN_IF_ERROR(co_await ApplyDefaultsToExtension(extension->name, context));
   }
   co_return std::string("CREATE EXTENSION");
 }

@@ -363,7 +363,7 @@ AskedTypes AskedTypesOf(const Routine& routine) {
   AskedTypes types;
   // Rows of relations are everybody's; what else has a `row_of` is a domain.
   const auto add = [&](const Type& type, DescriptorId row_of) {
-    AddOwnType(type, type.id == TypeId::kRecord ? 0 : row_of, &types);
+    AddAskedType(type, type.id == TypeId::kRecord ? 0 : row_of, &types);
   };
   for (const Routine::Parameter& parameter : routine.parameters) {
     add(parameter.type, parameter.row_of);

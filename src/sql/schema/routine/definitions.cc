@@ -208,7 +208,7 @@ AskedTypes TypesOfDefinition(const CatalogDefinition& definition) {
   AskedTypes types;
   // The row type of a relation needs no privilege.
   for (const auto& [type, declared] : used)
-    AddOwnType(type, type.id == TypeId::kRecord ? 0 : declared, &types);
+    AddAskedType(type, type.id == TypeId::kRecord ? 0 : declared, &types);
   return types;
 }
 

@@ -6,8 +6,8 @@
 #include "sql/binder/routine/check_routine.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/expr/function.h"
 #include "sql/parser/parser.h"
+#include "sql/schema/access/builtin_privileges.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/members.h"
@@ -150,34 +150,11 @@ ObjectOperations RoutineOperations() {
   return operations;
 }
 
-// REQUIRES: a built-in function has this name. pgcrypto has a gen_random_uuid of its own.
-static bool IsExtensionFunctionName(const std::string& name) {
-  return FindFunctions(name)[0]->of_extension || name == "gen_random_uuid";
-}
-
 // `error` is why no user-defined function of that name was found.
-static bool MeansBuiltinFunction(const ast::QualifiedName& name, const SqlError& error) {
-  if (FindFunctions(name.name).empty()) return false;
-  const bool may_be_there =
-      name.schema.empty() || name.schema == "public" || IsExtensionFunctionName(name.name);
-  return IsSystemSchema(name.schema) ||
-         (error.sqlstate == sqlstate::kUndefinedFunction && may_be_there);
-}
-
-// Their privileges are not stored. But every role may call the functions of extensions, except
-// those for monitoring, so a plain grant asks for what is true already.
-static Task<SqlStatus> GrantOnBuiltinFunction(const ast::RoutineStatement* grant, std::string name,
-                                              SchemaContext* context) {
-  const bool is_public = IsExtensionFunctionName(name) && !name.starts_with("pg_");
-  if (grant->op != Op::kGrant || grant->with_option || !is_public) {
-    co_return Unsupported("changing the privileges on built-in function " + name);
-  }
-  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
-  for (const std::string& role : grant->roles) {
-    if (role != "public") CO_RETURN_IF_ERROR(FindRole(*roles, role, *context));
-  }
-  context->notice("NOTICE", errors::Make("00000", "every role may already call " + name));
-  co_return SqlStatus();
+static bool MayMeanBuiltinFunction(const ObjectRef& ref, const SqlError& error) {
+  return ref.routine_kind != ast::RoutineKind::kProcedure &&
+         (IsSystemSchema(ref.name.schema) || error.sqlstate == sqlstate::kUndefinedFunction ||
+          error.sqlstate == sqlstate::kInvalidSchemaName);
 }
 
 Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
@@ -189,9 +166,14 @@ Task<SqlResult<std::string>> RunRoutine(const ast::RoutineStatement* statement,
   for (const ast::RoutineRef& routine : statement->routines) {
     const ObjectRef ref{ObjectKind::kRoutine, routine.name, {}, &routine, statement->object};
     ResolvedObject resolved = co_await ResolveRoutine(&command, &ref, context);
-    if (!alters && !resolved.has_value() && MeansBuiltinFunction(routine.name, resolved.error())) {
-      CO_RETURN_IF_ERROR(co_await GrantOnBuiltinFunction(statement, routine.name.name, context));
-      continue;
+    if (!alters && !resolved.has_value() && MayMeanBuiltinFunction(ref, resolved.error())) {
+      CO_ASSIGN_OR_RETURN(auto builtins, co_await FindBuiltinOverload(&routine, context));
+      if (builtins.has_value()) {
+        CO_RETURN_IF_ERROR(
+            co_await GrantOnBuiltinFunctions(statement, *std::move(builtins), context));
+        continue;
+      }
+      if (IsSystemSchema(routine.name.schema)) co_return Missing(routine, "function", false);
     }
     CO_ASSIGN_OR_RETURN(const auto object, std::move(resolved));
     if (!object.has_value()) continue;

@@ -396,8 +396,8 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
     CO_RETURN_IF_ERROR(bound);
     if (action->type == AlterAction::Type::kSetExpression) continue;
     AskedTypes types;
-    AddOwnType(table->FindColumn(action->name)->type, table->FindColumn(action->name)->domain,
-               &types);
+    AddAskedType(table->FindColumn(action->name)->type, table->FindColumn(action->name)->domain,
+                 &types);
     SqlStatus allowed = co_await CheckMayUse(std::move(types), context);
     CO_RETURN_IF_ERROR(allowed);
     const uint32_t column = table->FindColumn(action->name)->id;

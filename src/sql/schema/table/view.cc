@@ -214,7 +214,7 @@ Task<SqlStatus> CheckMayUseDomains(const ast::Query* query, SchemaContext* conte
       const SqlResult<Type> type =
           BindType(ast::As<ast::TypeCast>(*item.expr).type, context->view, &domain);
       if (!type.has_value() && IsNeedsLoading(type.error())) return type.error();
-      if (domain != nullptr) AddOwnType(Type(), domain->id, &domains);
+      if (domain != nullptr) AddAskedType(Type(), domain->id, &domains);
     }
     return {};
   };

@@ -339,7 +339,8 @@ Task<SqlResult<std::string>> AlterComposite(const ast::AlterTableStatement* alte
   CO_RETURN_IF_ERROR(changed);
   AskedTypes used;
   for (const TypeField& field : type.fields) {
-    if (std::ranges::count(before.fields, field) == 0) AddOwnType(field.type, field.domain, &used);
+    if (std::ranges::count(before.fields, field) == 0)
+      AddAskedType(field.type, field.domain, &used);
   }
   CO_RETURN_IF_ERROR(co_await CheckMayUse(std::move(used), context));
   const bool cascade = std::ranges::all_of(alter->actions, [](const AlterAction& action) {

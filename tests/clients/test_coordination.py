@@ -107,7 +107,7 @@ class KeysTest(Psycopg3Test):
 
     def test_they_are_not_for_every_role(self) -> None:
         self.conn.execute("INSERT INTO steno.kv (key, value) VALUES ('/secret/a', 'x')")
-        self.conn.execute("CREATE ROLE passer_by")
+        self.conn.execute("CREATE ROLE passer_by IN ROLE pg_use_coordination")
         self.addCleanup(lambda: self.connect().execute("DROP ROLE passer_by"))
         other = self.connect()
         other.execute("SET ROLE passer_by")
@@ -119,7 +119,7 @@ class KeysTest(Psycopg3Test):
     def test_locks_give_no_access_to_other_keys(self) -> None:
         self.conn.execute("INSERT INTO steno.kv (key, value) VALUES ('app/mode', 'x')")
         token = self.one("SELECT steno.campaign('/secret', 'hidden')")
-        self.conn.execute("CREATE ROLE locker")
+        self.conn.execute("CREATE ROLE locker IN ROLE pg_use_coordination")
         self.addCleanup(lambda: self.connect().execute("DROP ROLE locker"))
         other = self.connect()
         other.execute("SET ROLE locker")
@@ -139,7 +139,7 @@ class KeysTest(Psycopg3Test):
         self.assertNotIn("hidden", raised.exception.diag.message_detail)
 
     def test_lock_names_can_be_confined(self) -> None:
-        self.conn.execute("CREATE ROLE confined")
+        self.conn.execute("CREATE ROLE confined IN ROLE pg_use_coordination")
         self.addCleanup(lambda: self.connect().execute("DROP ROLE confined"))
         other = self.connect()
         other.execute("SET steno.lock_prefix = 'locks/'; SET ROLE confined")

@@ -138,7 +138,7 @@ class EtcdGatewayTest(unittest.TestCase):
 
     def test_values_of_etcd_clients_are_closed_to_other_roles(self):
         sql = self.cluster.sql
-        sql("CREATE ROLE visitor")
+        sql("CREATE ROLE visitor IN ROLE pg_use_coordination")
         lease = self.post("lease/grant", TTL=600)["ID"]
         self.post("election/campaign", name=encoded("primary"), value=encoded("a\0b"), lease=lease)
         for call in ("leader('primary')", "campaign('primary', 'x', wait => '0')", "lock('primary/a')"):

@@ -76,7 +76,7 @@ class BrokenAssumptionsTest(unittest.TestCase):
     def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))
         cluster.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")
-        cluster.sql("CREATE ROLE app; SELECT steno.lock('services')")
+        cluster.sql("CREATE ROLE app IN ROLE pg_use_coordination; SELECT steno.lock('services')")
         cluster.sql("SET steno.lock_prefix = 'locks/'; SET ROLE app; SELECT steno.lock('locks/a')")
         self.assertEqual(0, cluster.nodes[0].metric("steno_unconfined_lock_timestamp_seconds"))
         cluster.sql("SET ROLE app; SELECT steno.campaign('services', 'forged')")

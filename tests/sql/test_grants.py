@@ -1,4 +1,4 @@
-"""Where a GRANT or REVOKE takes effect, and that it warns if it takes none."""
+"""Where a GRANT or REVOKE takes effect."""
 
 import unittest
 
@@ -48,32 +48,84 @@ class GrantsTest(unittest.TestCase):
                                          "GRANT cy TO chief WITH ADMIN OPTION"))
         self.assertEqual([], self.run_in("defaultdb", "DROP OWNED BY cy", "DROP ROLE cy", role="chief"))
 
+    def check_steps(self, database, *steps):
+        """Each step is a role, a statement, and the SQLSTATEs that it gives."""
+        for role, sql, *expected in steps:
+            self.assertEqual(expected, self.run_in(database, sql, role=role), f"{role}: {sql}")
+
     def test_built_in_objects(self):
-        self.assertEqual([], self.run_in("defaultdb", "CREATE ROLE bob", "CREATE SEQUENCE s"))
-        for expected, sql in (
-                (["01006"], "REVOKE ALL ON ALL FUNCTIONS IN SCHEMA pg_catalog FROM PUBLIC"),
-                (["01006"], "REVOKE SELECT ON ALL TABLES IN SCHEMA information_schema FROM bob, PUBLIC"),
-                (["01006"], "REVOKE USAGE ON SCHEMA information_schema FROM PUBLIC"),
-                (["01007"], "GRANT SELECT ON ALL TABLES IN SCHEMA pg_catalog TO bob"),
-                (["01007"], "GRANT CREATE ON SCHEMA pg_catalog TO bob"),
-                (["0LP01"], "GRANT INSERT ON TABLE s TO bob"),
-                ([], "GRANT USAGE ON SCHEMA pg_catalog TO bob"),
-                ([], "REVOKE CREATE ON SCHEMA pg_catalog FROM PUBLIC"),
-                ([], "REVOKE ALL ON ALL FUNCTIONS IN SCHEMA public FROM PUBLIC"),
-                ([], "CREATE EXTENSION pgcrypto"),
-                (["01006"], "REVOKE ALL ON ALL ROUTINES IN SCHEMA public FROM PUBLIC"),
-                ([], "REVOKE ALL ON ALL TABLES IN SCHEMA public FROM PUBLIC"),
-                ([], "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA public TO bob"),
-                (["0A000"], "REVOKE ALL ON FUNCTION lo_create(oid) FROM PUBLIC"),
-                (["0A000"], "REVOKE ALL ON FUNCTION pg_catalog.lo_create(oid) FROM PUBLIC"),
-                (["00000"], "GRANT ALL ON FUNCTION pg_catalog.gen_random_uuid() TO bob"),
-                (["00000"], "GRANT EXECUTE ON FUNCTION public.digest(text, text) TO bob"),
-                (["42704"], "GRANT ALL ON FUNCTION digest(text, text) TO nobody"),
-                (["0A000"], "GRANT ALL ON FUNCTION digest(text, text) TO bob WITH GRANT OPTION"),
-                (["0A000"], "REVOKE ALL ON FUNCTION digest(text, text) FROM bob"),
-                (["0A000"], "GRANT ALL ON FUNCTION pg_stat_statements_reset TO bob"),
-                (["42883"], "REVOKE ALL ON FUNCTION missing(oid) FROM PUBLIC")):
-            self.assertEqual(expected, self.run_in("defaultdb", sql), sql)
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER bob", "CREATE DATABASE hard"))
+        self.check_steps(
+            "hard",
+            ("root", "CREATE SEQUENCE s; CREATE EXTENSION pgcrypto"),
+            ("root", "GRANT INSERT ON TABLE s TO bob", "0LP01"),
+            ("root", "REVOKE ALL ON ALL ROUTINES IN SCHEMA public FROM PUBLIC"),
+            ("bob", "SELECT gen_salt('bf')", "42501"),
+            ("bob", "SELECT gen_random_uuid()"),
+            ("root", "GRANT EXECUTE ON FUNCTION public.gen_salt(text) TO bob"),
+            ("bob", "SELECT gen_salt('bf')"),
+            ("root", "GRANT ALL ON FUNCTION digest(text, text) TO nobody", "42704"),
+            ("root", "REVOKE ALL ON FUNCTION missing(oid) FROM PUBLIC", "42883"),
+            ("root", "REVOKE ALL ON FUNCTION abs FROM PUBLIC", "42725"),
+            ("root", "REVOKE ALL ON FUNCTION int4pl(int, int) FROM PUBLIC", "0A000"),
+            ("bob", "REVOKE ALL ON FUNCTION lower(text) FROM PUBLIC", "01006"),
+            ("root", "REVOKE ALL ON FUNCTION pg_terminate_backend(int, bigint) FROM PUBLIC"),
+            ("bob", "SELECT pg_terminate_backend(1)", "42501"),
+            ("bob", "SELECT pg_stat_statements_reset()", "42501"),
+            ("root", "GRANT ALL ON FUNCTION pg_stat_statements_reset TO bob"),
+            ("bob", "SELECT pg_stat_statements_reset()"),
+            ("root", "REVOKE SELECT ON pg_proc FROM PUBLIC; GRANT SELECT (proname) ON pg_proc TO bob"),
+            ("bob", "SELECT prosrc FROM pg_proc", "42501"),
+            ("bob", "SELECT proname FROM pg_proc LIMIT 1"),
+            ("root", "SELECT 1 / (NOT has_table_privilege('bob', oid, 'SELECT') AND relacl IS NOT NULL)::int "
+                     "FROM pg_class WHERE relname = 'pg_proc'"),
+            ("root", "DROP ROLE bob", "2BP01"))
+        self.assertEqual([], self.run_in("defaultdb", "SELECT prosrc FROM pg_proc LIMIT 1", role="bob"))
+        self.assertEqual([], self.run_in("defaultdb", "CREATE DATABASE harder TEMPLATE hard"))
+        self.check_steps("harder", ("bob", "SELECT prosrc FROM pg_proc", "42501"))
+        self.check_steps("hard", ("root", "DROP DATABASE harder"), ("root", "DROP OWNED BY bob"),
+                         ("root", "DROP ROLE bob"))
+
+    def test_a_cached_plan_notices_a_revocation(self):
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER dee", "CREATE DATABASE planned"))
+        connection = wire.Connection(self.port, "dee", "planned")
+        self.addCleanup(connection.close)
+        uses = ("SELECT md5('a')", "EXECUTE p", "DO 'DECLARE a text := md5(''a''); BEGIN END'")
+        for sql in ("PREPARE p AS SELECT md5('a')", *uses, *uses):
+            self.assertIsNone(connection.simple(sql).error)
+        self.assertEqual([], self.run_in("planned", "REVOKE ALL ON FUNCTION md5(text) FROM PUBLIC"))
+        for sql in uses:
+            self.assertEqual("42501", connection.simple(sql).error["C"], sql)
+
+    def test_locks_and_logs(self):
+        read, append = "SELECT * FROM steno.read('payments', 0)", "SELECT steno.append('payments', 'x')"
+        self.check_steps(
+            "defaultdb",
+            ("root", "CREATE USER one; CREATE USER two"),
+            *(("one", sql, "42501") for sql in (read, append, "SELECT steno.lock('app/leader')",
+                                                "SELECT steno.leader('a')", "SELECT steno.share('a', 2)")),
+            ("root", "GRANT pg_use_coordination TO one, two"),
+            ("one", "SELECT steno.lock('nightly')"),
+            ("two", read),
+            ("one", append),
+            ("two", read, "42501"),
+            ("two", "GRANT SELECT ON pg_log.payments TO two", "42501"),
+            ("one", "GRANT UPDATE ON pg_log.payments TO two", "0LP01"),
+            ("one", "GRANT SELECT ON pg_log.payments TO two"),
+            ("two", read),
+            ("two", append, "42501"),
+            ("root", "DROP OWNED BY two"),
+            ("two", read, "42501"),
+            ("root", "REASSIGN OWNED BY one TO two"),
+            ("one", append, "42501"),
+            ("two", append),
+            ("two", "SELECT 1 / count(*) FROM steno.log_privileges('payments') WHERE owner = 'two'"))
+
+    def test_the_owner_of_a_database_may_become_its_role(self):
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER eve", "CREATE DATABASE eves OWNER eve"))
+        self.check_steps("eves", ("eve", "CREATE TABLE t (); ALTER TABLE t OWNER TO pg_database_owner"),
+                         ("eve", "SET ROLE pg_database_owner; CREATE TABLE u ()"))
+        self.check_steps("defaultdb", ("eve", "SET ROLE pg_database_owner", "42501"))
 
 
 if __name__ == "__main__":

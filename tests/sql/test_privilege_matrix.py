@@ -44,7 +44,7 @@ class MatrixTest(unittest.TestCase):
                 self.assertEqual(OK, steno.run(f"grantee: {use}").status)
                 self.assertIsNone(root.simple(f"GRANT {privilege} TO PUBLIC").error)
 
-    def test_a_revocation_on_built_in_objects_takes_effect_or_says_otherwise(self):
+    def test_a_revocation_on_built_in_objects_takes_effect(self):
         lines = (privilege_cases.DIRECTORY / "built_in.txt").read_text()
         for case in privilege_cases.read(lines, {}, self.matrix.steno.require):
             *setup, revoke, use = privilege_cases.statements(case)
@@ -53,13 +53,9 @@ class MatrixTest(unittest.TestCase):
                     stack.callback(sessions.require, "ROLLBACK")
                     sessions.require("; ".join(["BEGIN", *setup]))
                     sessions.require(f"SAVEPOINT s; SET ROLE stranger; {use}; ROLLBACK TO s")
-                    revoked = sessions.of("root").simple(revoke)
-                    if revoked.error:
-                        self.assertIs(sessions, self.matrix.steno, revoked.error)
-                        self.assertRegex(revoked.error["C"], "^(0A|42)")
-                    elif "01006" not in (notice["C"] for notice in revoked.notices):
-                        used = sessions.of("root").simple(f"SET ROLE stranger; {use}")
-                        self.assertEqual(DENIED, Outcome.of([used]).status)
+                    sessions.require(revoke)
+                    used = sessions.of("root").simple(f"SET ROLE stranger; {use}")
+                    self.assertEqual(DENIED, Outcome.of([used]).status)
 
     def test_follower_reads_follow_grants(self):
         steno = self.matrix.steno

@@ -13,6 +13,7 @@
 #include "sql/catalog/catalog.h"
 #include "sql/coordination/await_keys.h"
 #include "sql/coordination/notification_backlog.h"
+#include "sql/coordination/privileges.h"
 #include "sql/exec/memory_account.h"
 #include "sql/types/errors.h"
 
@@ -108,7 +109,7 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
       co_return co_await locks_.Unlock(std::move(call.name));
     case CoordinationKind::kBreakLock: {
       std::string message = "only superusers may break locks";
-      SqlStatus allowed = co_await host_.check_superuser(std::move(message), 0);
+      SqlStatus allowed = co_await host_.check_superuser(std::move(message));
       CO_RETURN_IF_ERROR(allowed);
       const auto broken = co_await AwaitKeys(
           &host_, all.locks.Break(std::move(call.name), call.number), {.has_effect = true});
@@ -116,21 +117,25 @@ Task<SqlResult<int64_t>> SessionCoordination::Run(CoordinationCall call) {
       co_return *broken ? 1 : 0;
     }
     case CoordinationKind::kLeader:
+      CO_RETURN_IF_ERROR(co_await CheckMayCoordinate(&host_, kReadAllDataRole));
       co_return GiveRows(co_await locks_.Leader(std::move(call.name)));
     case CoordinationKind::kShare:
       co_return GiveRows(co_await locks_.Share(std::move(call)));
     case CoordinationKind::kAppend: {
       CO_RETURN_IF_ERROR(CheckCoordinationName("log", call.name));
+      CO_RETURN_IF_ERROR(co_await CheckMayUseLog(&host_, call.name, privilege::kInsert));
       const auto position =
           co_await AwaitKeys(&host_, all.keys.Append(std::move(call.name), std::move(call.text)),
                              {.has_effect = true});
       CO_RETURN_IF_ERROR(position);
       co_return *position;
     }
+    case CoordinationKind::kLogPrivileges:
+      co_return GiveRows(co_await ListLogPrivileges(&host_, std::move(call.name)));
     case CoordinationKind::kWatch: {
       // What it tells of is in steno.kv, which belongs to root.
       std::string message = "only superusers may watch keys";
-      SqlStatus allowed = co_await host_.check_superuser(std::move(message), 0);
+      SqlStatus allowed = co_await host_.check_superuser(std::move(message));
       CO_RETURN_IF_ERROR(allowed);
       co_return co_await ReadBehind(std::move(call));
     }
@@ -180,6 +185,8 @@ Task<SqlResult<std::vector<Row>>> SessionCoordination::ReadLog(CoordinationCall 
     if (!entry.has_value()) co_return errors::DataCorrupted("a damaged entry of a log");
     rows.push_back(LogRow(*entry));
   }
+  // It comes last, because a log gets its owner only just before its first entry.
+  CO_RETURN_IF_ERROR(co_await CheckMayUseLog(&host_, call.name, privilege::kSelect));
   co_return rows;
 }
 

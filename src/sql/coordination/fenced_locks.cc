@@ -9,6 +9,7 @@
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/catalog.h"
 #include "sql/coordination/await_keys.h"
+#include "sql/coordination/privileges.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/job_lease.h"
 #include "sql/settings/fences.h"
@@ -67,16 +68,16 @@ FencedLocks::~FencedLocks() {
 
 Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
                                          const coord::KeyRecord* shown) {
-  std::string message = "permission denied for lock \"" + name + "\"";
-  SqlStatus allowed = co_await host_.check_superuser(std::move(message), role);
-  if (allowed.has_value() || allowed.error().sqlstate != "42501") co_return allowed;
+  CO_ASSIGN_OR_RETURN(const bool has_all_keys, co_await CheckMayCoordinate(&host_, role));
+  if (has_all_keys) co_return SqlStatus();
+  SqlError denied = errors::InsufficientPrivilege("permission denied for lock \"" + name + "\"");
   const std::string prefix = host_.settings->Show("steno.lock_prefix").value_or("");
   if (!name.starts_with(prefix)) {
-    co_return std::move(allowed).error().WithHint("The name must begin with \"" + prefix +
-                                                  "\" (steno.lock_prefix).");
+    co_return std::move(denied).WithHint("The name must begin with \"" + prefix +
+                                         "\" (steno.lock_prefix).");
   }
   kv::Db* const db = host_.db;
-  if (shown != nullptr && coord::IsData(*shown)) co_return allowed;
+  if (shown != nullptr && coord::IsData(*shown)) co_return denied;
   const auto among_data = co_await AwaitKeys(&host_, coord::IsAmongData(db, std::move(name)));
   CO_RETURN_IF_ERROR(among_data);
   if (!*among_data) {
@@ -85,7 +86,7 @@ Task<SqlStatus> FencedLocks::CheckAccess(std::string name, DescriptorId role,
     }
     co_return SqlStatus();
   }
-  co_return std::move(allowed).error().WithHint(
+  co_return std::move(denied).WithHint(
       "Without access to steno.kv, a name must not begin with a slash, or with a path segment that "
       "other keys use.");
 }

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "coord/coordination.h"
+#include "sql/catalog/access/roles.h"
 #include "sql/settings/settings.h"
 
 namespace steno::sql {
@@ -28,8 +29,10 @@ struct CoordinationHost {
   // Waits until `woken` is set, but for so many microseconds at most; fails as an interrupt says.
   std::function<Task<SqlStatus>(Promise<bool> woken, int64_t micros)> wait;
   std::function<SqlStatus()> check_cancel;
-  // 42501 with that message unless the user is a superuser now, or has the privileges of `or_role`.
-  std::function<Task<SqlStatus>(std::string message, DescriptorId or_role)> check_superuser;
+  // 42501 with that message unless the user is a superuser now.
+  std::function<Task<SqlStatus>(std::string message)> check_superuser;
+  std::function<Task<SqlResult<RolesPtr>>()> load_roles;  // the current ones
+  const kv::ClusterSettings* cluster_settings = nullptr;
   // The client is to be told of notifications. Thread-safe.
   std::function<void()> wake;
   // Disconnects the client. Thread-safe.

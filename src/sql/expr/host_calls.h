@@ -94,6 +94,7 @@ struct CoordinationCall {
     kNotify,
     kNotifications,
     kChannels,
+    kLogPrivileges,
   };
   Kind kind = Kind::kLock;
   std::string name;                // of the lock, the log, the channel; the start of keys

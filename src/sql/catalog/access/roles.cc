@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <climits>
 #include <set>
 #include <utility>
 
@@ -21,7 +22,8 @@ struct LaterRole {
 constexpr LaterRole kLaterRoles[] = {{4550, "pg_use_reserved_connections", 16},
                                      {kCreateSubscriptionRole, "pg_create_subscription", 16},
                                      {kMaintainRole, "pg_maintain", 17},
-                                     {6392, "pg_signal_autovacuum_worker", 18}};
+                                     {6392, "pg_signal_autovacuum_worker", 18},
+                                     {kCoordinationRole, "pg_use_coordination", INT_MAX}};
 
 std::vector<RoleDescriptor> PredefinedRoles() {
   RoleDescriptor root;

@@ -35,6 +35,9 @@ inline constexpr DescriptorId kWriteAllDataRole = 6182;
 inline constexpr DescriptorId kCreateSubscriptionRole = 6304;
 inline constexpr DescriptorId kMaintainRole = 6337;
 
+// Its members may use locks, elections and logs. PostgreSQL has no such role.
+inline constexpr DescriptorId kCoordinationRole = 9100;
+
 inline constexpr int kOldestRoleVersion = 15;
 // The first version of PostgreSQL that has this predefined role; kOldestRoleVersion for all others.
 int FirstVersionOfRole(DescriptorId role);

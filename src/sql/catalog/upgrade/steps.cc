@@ -17,6 +17,8 @@
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "kv/api/tablespace_records.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/catalog_records.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/replication/publications.h"
@@ -106,6 +108,30 @@ Task<kv::KvResult<bool>> LogTablesWithRegions(kv::Txn* txn, CatalogUpgrade) {
   co_return true;
 }
 
+// Before format 9, every role could use locks, elections and logs.
+Task<kv::KvResult<bool>> GrantCoordinationToAll(kv::Txn* txn, CatalogUpgrade) {
+  std::vector<RoleDescriptor> roles;
+  std::function<void(kv::KeyView, std::string_view)> visit = [&roles](kv::KeyView,
+                                                                      std::string_view bytes) {
+    std::optional<RoleDescriptor> role = DecodeRole(bytes);
+    if (role.has_value() && role->id >= kFirstUserId && !role->superuser &&
+        std::ranges::count(role->member_of, kCoordinationRole, &Membership::role) == 0)
+      roles.push_back(*std::move(role));
+  };
+  kv::Span span{kv::keys::Access(catalog_records::kRole, 0),
+                kv::keys::Access(catalog_records::kRole, UINT64_MAX)};
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, std::move(span), std::move(visit)));
+  for (RoleDescriptor& role : roles) {
+    Membership membership{.role = kCoordinationRole};
+    if (!role.inherits) membership.inherit = true;
+    role.member_of.push_back(membership);
+    PutRole(txn, role);
+  }
+  // Nodes reload the roles once this version changes. No plan depends on the new membership.
+  if (!roles.empty()) txn->Put(GuardedKey({.id = catalog_records::kRoleAdditionsId}), "");
+  co_return true;
+}
+
 struct UpgradeStep {
   Task<kv::KvResult<bool>> (*run)(kv::Txn* txn, CatalogUpgrade upgrade);
   // Every catalog of this format has had the step.
@@ -123,6 +149,7 @@ constexpr UpgradeStep kUpgradeSteps[] = {
     // Release 0.5 schedules them only minutes after it has restored an older backup.
     {.run = ScheduleGinBuilds, .leads_to = ClusterFormat::kNinth, .needs = ClusterFormat::kEighth},
     {.run = LogTablesWithRegions, .leads_to = ClusterFormat::kNinth},
+    {.run = GrantCoordinationToAll, .leads_to = ClusterFormat::kNinth},
 };
 
 }  // namespace

@@ -124,6 +124,9 @@ std::unique_ptr<SetGenerator> ReadBehind(CallFrame& f) {
 std::unique_ptr<SetGenerator> Leader(CallFrame& f) {
   return CoordinateForRows(f, {.kind = CoordinationKind::kLeader, .name = TextAt(f, 0)});
 }
+std::unique_ptr<SetGenerator> LogPrivileges(CallFrame& f) {
+  return CoordinateForRows(f, {.kind = CoordinationKind::kLogPrivileges, .name = TextAt(f, 0)});
+}
 std::unique_ptr<SetGenerator> Channels(CallFrame& f) {
   return CoordinateForRows(f, {.kind = CoordinationKind::kChannels});
 }
@@ -205,6 +208,11 @@ void AddCoordinationFunctions(FunctionList* out) {
   add_set("steno.leader", {kText}, Leader, {"value", "token"}, {kText, kInt8});
   add_set("pg_listening_channels", {}, Channels, {}, {kText});
   add_set("steno.share", {kText, kInt4}, Share, {"part"}, {kInt4});
+  add_set("steno.log_privileges", {kText}, LogPrivileges, {"owner", "privileges"},
+          {kText, kAclItemArray});
+  out->back().added_in = ClusterFormat::kNinth;
+  // Without an OID of its own it would renumber the later functions, which regproc columns store.
+  out->back().oid = 15779;
 }
 
 }  // namespace steno::sql

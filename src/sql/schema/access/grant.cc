@@ -8,6 +8,7 @@
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/default_privileges.h"
 #include "sql/catalog/access/languages.h"
+#include "sql/catalog/access/log_access.h"
 #include "sql/schema/access/builtin_privileges.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/large_object_commands.h"
@@ -291,13 +292,36 @@ Task<SqlStatus> GrantOnBuiltins(const Change* change, BuiltinObjects objects,
   co_return co_await ChangeBuiltinAcls(std::move(apply), context);
 }
 
-// Handles the built-in objects among the statement's names. Returns the names that remain.
+// A grant on a name that nobody has used yet makes the log the user's.
+Task<SqlStatus> GrantOnLog(const Change* change, std::string log, SchemaContext* context) {
+  if (context->format < ClusterFormat::kNinth) co_return NeedsFinalizing("a privilege on a log");
+  if (!change->columns.empty() || (!change->all && (change->whole & ~kLogPrivileges) != 0))
+    co_return errors::Make(kInvalidGrant, "a log has only the privileges SELECT and INSERT");
+  CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
+  CO_ASSIGN_OR_RETURN(const auto found, co_await ReadLogAccess(context->txn, log));
+  const DescriptorId user = context->scope.user;
+  if (!found.has_value() &&
+      (change->statement->revoke || !roles->Inherits(user, kCoordinationRole)))
+    co_return errors::UndefinedObject("log", log);
+  LogAccess access = found.value_or(NewLogAccess(user));
+  Change of_log = *change;
+  of_log.whole &= kLogPrivileges;
+  CO_RETURN_IF_ERROR(ChangeList(of_log, *roles, access.owner, "log", log, &access.acl, context));
+  if (access != found) PutLogAccess(context->txn, log, access);
+  co_return SqlStatus();
+}
+
+// Handles the logs and built-in objects among the statement's names. Returns the names that remain.
 Task<SqlResult<std::vector<ast::QualifiedName>>> GrantOnFixedNames(const Change* change,
                                                                    ObjectClass object,
                                                                    SchemaContext* context) {
   const ast::GrantStatement* const grant = change->statement;
   std::vector<ast::QualifiedName> others;
   for (const ast::QualifiedName& name : grant->names) {
+    if (object == ObjectClass::kTable && name.schema == kLogSchema) {
+      CO_RETURN_IF_ERROR(co_await GrantOnLog(change, name.name, context));
+      continue;
+    }
     CO_ASSIGN_OR_RETURN(BuiltinObjects builtins,
                         co_await FindBuiltinTargets(grant, object, name, context));
     if (grant->all_in_schema ? !IsSystemSchema(name.name) : builtins.empty())

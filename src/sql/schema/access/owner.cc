@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/catalog/access/default_privileges.h"
+#include "sql/catalog/access/log_access.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/schema/access/builtin_privileges.h"
@@ -279,6 +280,21 @@ Task<SqlStatus> TakeRightsOnBuiltins(GrantRemover* remover, SchemaContext* conte
   return ChangeBuiltinAcls(std::move(take), context);
 }
 
+Task<SqlStatus> TakeRightsOnLogs(GrantRemover* remover, SchemaContext* context) {
+  return ChangeEachLogAccess(context->txn, [remover](LogAccess* log) -> SqlStatus {
+    ASSIGN_OR_RETURN(log->acl, remover->Without(log->owner, log->acl));
+    return {};
+  });
+}
+
+Task<SqlStatus> ReassignLogs(std::vector<DescriptorId> from, DescriptorId to,
+                             SchemaContext* context) {
+  return ChangeEachLogAccess(context->txn, [from = std::move(from), to](LogAccess* log) {
+    if (IsIn(from, log->owner)) *log = {to, WithOwner(log->acl, log->owner, to)};
+    return SqlStatus();
+  });
+}
+
 // Takes away what the roles were granted in this database and on shared objects, and what they
 // grant to come in this one.
 Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const CatalogSnapshot* catalog,
@@ -290,6 +306,7 @@ Task<SqlStatus> TakeRights(const std::vector<DescriptorId>* roles, const Catalog
   GrantRemover remover(*roles, all, rules, *context);
   CO_RETURN_IF_ERROR(co_await TakeRightsOnLargeObjects(&remover, context));
   CO_RETURN_IF_ERROR(co_await TakeRightsOnBuiltins(&remover, context));
+  CO_RETURN_IF_ERROR(co_await TakeRightsOnLogs(&remover, context));
   CO_RETURN_IF_ERROR(TakeRightsOnTablespaces(*catalog, &remover, context->txn));
   const DescriptorId here = context->scope.database_id;
   for (const auto& [id, outdated] : catalog->access) {
@@ -397,6 +414,7 @@ Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaCo
   for (const CatalogObject& object : objects) {
     CO_RETURN_IF_ERROR(co_await OperationsOf(object.address.kind).set_owner(object, to, context));
   }
+  CO_RETURN_IF_ERROR(co_await ReassignLogs(from, to, context));
   co_return std::string("REASSIGN OWNED");
 }
 

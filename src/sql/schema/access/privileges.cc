@@ -99,6 +99,8 @@ SqlResult<DescriptorId> FindRole(const Roles& roles, const std::string& name,
     if (role == nullptr) return errors::UndefinedRole(name);
     id = role->id;
   }
+  if (id == kCoordinationRole && context.format < ClusterFormat::kNinth)
+    return NeedsFinalizing("role " + name);
   // A session outlives the drop of its role.
   if (roles.Find(id) == nullptr) return DroppedRole(id);
   context.named_roles.insert(id);

@@ -50,6 +50,7 @@ CallEffect EffectOfCall(CoordinationCall::Kind kind) {
       return CallEffect::kNone;
     case kLeader:
     case kRead:
+    case kLogPrivileges:
     case kWatch:
     case kRevision:
     case kNotifications:

@@ -154,6 +154,11 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
   // Root's own use is not noted, and what the view reads is not written.
   const size_t own_uses = target.user == kRootRoleId ? 0 : 1;
   target.end_use = std::min(target.first_use + own_uses, context->access.uses.size());
+  // An INSERT does not run the view's query.
+  if (what.starts_with("insert")) {
+    std::vector<RelationUse>& uses = context->access.uses;
+    uses.erase(uses.begin() + static_cast<std::ptrdiff_t>(target.end_use), uses.end());
+  }
   NoteChangeOf(target, what, context);
   target.instance =
       InstanceOfView(TableOfView(view), alias.empty() ? view.name : alias, target.from.scope);
@@ -665,7 +670,9 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       if (other_part != in_parts.end()) {
         whole = out[other_part->second].value;
       } else if (part) {
+        const size_t reads = context->reads.columns.size();
         ASSIGN_OR_RETURN(whole, ValueBefore(context, binder, target_of_set.instance.alias, target));
+        context->reads.columns.resize(reads);  // keeping the other parts needs no SELECT privilege
       }
       const ast::Expr& value = row != nullptr ? *row->fields[i] : *assignment.value;
       ASSIGN_OR_RETURN(ExprPtr bound,

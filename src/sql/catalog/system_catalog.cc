@@ -260,7 +260,7 @@ class SnapshotCatalog final : public SystemCatalog {
     return std::ranges::any_of(asked, [&](const AskedRole& one) {
       return one.admin   ? roles.Administers(who, of)
              : one.usage ? InheritsInDatabase(roles, session_.database_id(), who, of)
-             : one.set   ? roles.MayBecome(who, of)
+             : one.set   ? MayBecomeInDatabase(roles, session_.database_id(), who, of)
                          : IsMemberInDatabase(roles, session_.database_id(), who, of);
     });
   }

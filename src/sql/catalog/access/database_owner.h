@@ -21,6 +21,13 @@ inline bool IsMemberInDatabase(const Roles& roles, DescriptorId database, Descri
          (of == kDatabaseOwnerRole && roles.IsMember(role, roles.PlaceOf(database).owner));
 }
 
+// Roles::MayBecome in `database`.
+inline bool MayBecomeInDatabase(const Roles& roles, DescriptorId database, DescriptorId role,
+                                DescriptorId other) {
+  return roles.MayBecome(role, other) ||
+         (other == kDatabaseOwnerRole && roles.MayBecome(role, roles.PlaceOf(database).owner));
+}
+
 // Roles::HeldBy for an object in `database`.
 inline Roles::Held HeldInDatabase(const Roles& roles, DescriptorId database, DescriptorId role,
                                   DescriptorId owner, const Acl& acl) {

@@ -217,7 +217,8 @@ bool Roles::MayUse(DescriptorId role, DescriptorId place, Privileges what) const
   if (role == kRootRoleId || place == kPgCatalogId || place == kInformationSchemaId) return true;
   const bool reads_all = what == privilege::kUsage && LanguageOfPlace(place) == nullptr &&
                          (Inherits(role, kReadAllDataRole) || Inherits(role, kWriteAllDataRole));
-  const Acl acl = WithOwner(AclOfPlace(place), kDatabaseOwnerRole, OwnerOfDatabaseOf(place));
+  const DescriptorId owner = role == kDatabaseOwnerRole ? role : OwnerOfDatabaseOf(place);
+  const Acl acl = WithOwner(AclOfPlace(place), kDatabaseOwnerRole, owner);
   return reads_all || (HeldBy(role, PlaceOf(place).owner, acl).granted & what) == what;
 }
 

@@ -597,7 +597,7 @@ Task<SqlResult<std::string>> ChangeDefaults(const ast::DefaultPrivilegesStatemen
   if (schemas.empty()) schemas.push_back(all);
   for (const DescriptorId owner : owners) {
     if (!InheritsInDatabase(*roles, context->scope.database_id, context->scope.user, owner)) {
-      CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
+      CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope, owner));
     }
     CO_ASSIGN_OR_RETURN(auto defaults, co_await DefaultsToChange(owner, context));
     for (const DescriptorId schema : schemas) {

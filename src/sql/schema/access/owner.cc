@@ -68,7 +68,7 @@ Task<SqlResult<DescriptorId>> FindNewOwner(CatalogObject object, std::string nam
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   CO_ASSIGN_OR_RETURN(const DescriptorId owner, FindRole(*roles, name, *context));
   if (owner == object.owner || roles->IsSuperuser(context->scope.user)) co_return owner;
-  CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, owner));
+  CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope, owner));
   if (object.address.kind == ObjectKind::kLargeObject ||
       object.address.kind == ObjectKind::kTablespace)
     co_return owner;
@@ -395,7 +395,8 @@ Task<SqlResult<std::string>> RunOwned(const ast::OwnedStatement* owned, SchemaCo
                                                   : "permission denied to reassign objects");
   }
   // The new owner's SECURITY DEFINER functions would be a way to become it.
-  if (!drops && !roles->IsSuperuser(user)) CO_RETURN_IF_ERROR(CheckIsMember(*roles, user, to));
+  if (!drops && !roles->IsSuperuser(user))
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope, to));
   if (IsIn(from, kRootRoleId)) {
     co_return errors::Make(
         sqlstate::kDependentObjectsStillExist,

@@ -211,9 +211,10 @@ SqlError NeedsFinalizing(const std::string& what) {
       .WithHint("Upgrade all nodes, then run \"steno cluster finalize\".");
 }
 
-SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role) {
-  if (roles.MayBecome(user, role)) return {};
-  const char* const lacks = roles.IsMember(user, role) ? "able to SET ROLE" : "member of role";
+SqlStatus CheckIsMember(const Roles& roles, const CatalogScope& scope, DescriptorId role) {
+  if (MayBecomeInDatabase(roles, scope.database_id, scope.user, role)) return {};
+  const char* const lacks =
+      roles.IsMember(scope.user, role) ? "able to SET ROLE" : "member of role";
   return errors::InsufficientPrivilege(fmt::format("must be {} \"{}\"", lacks, roles.NameOf(role)));
 }
 

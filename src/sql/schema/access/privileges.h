@@ -63,8 +63,8 @@ Task<SqlStatus> CheckAttribute(bool RoleDescriptor::* attribute, std::string act
                                SchemaContext* context);
 // 42501 with that message unless the user is one.
 Task<SqlStatus> CheckIsSuperuser(std::string denial, SchemaContext* context);
-// 42501 unless `user` may SET ROLE to `role`.
-SqlStatus CheckIsMember(const Roles& roles, DescriptorId user, DescriptorId role);
+// 42501 unless the user may SET ROLE to `role`.
+SqlStatus CheckIsMember(const Roles& roles, const CatalogScope& scope, DescriptorId role);
 
 // 55000 for something that is stored only from cluster format 9 on.
 SqlError NeedsFinalizing(const std::string& what);

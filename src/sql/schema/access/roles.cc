@@ -256,7 +256,8 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
   RoleDescriptor role = before;
   RoleOptionReader options(&role, context);
   CO_RETURN_IF_ERROR(options.Read(alter->options));
-  if (options.Says("in_role") || options.Says("role") || options.Says("admin")) {
+  if (options.Says("in_role") || options.Says("admin") ||
+      std::ranges::count(alter->options, "role", &ast::Option::name) > 0) {
     co_return errors::SyntaxError("ALTER ROLE has no list of roles", alter->position)
         .WithHint("Use GRANT and REVOKE.");
   }
@@ -276,6 +277,11 @@ Task<SqlResult<std::string>> AlterRole(const ast::AlterRoleStatement* alter,
           : ChangeRoles(RolesChange::kAdds, context);
   const SqlStatus done = co_await change;
   CO_RETURN_IF_ERROR(done);
+  if (!options.members.empty()) {
+    MembershipChange takes{.groups = {id}};
+    CO_ASSIGN_OR_RETURN(takes.members, FindRoles(*roles, options.members, *context));
+    CO_RETURN_IF_ERROR(co_await ChangeMembers(std::move(takes), rules, context));
+  }
   co_return std::string("ALTER ROLE");
 }
 

@@ -289,7 +289,7 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
   DatabaseDescriptor database{.name = create->name, .owner = context->scope.user};
   if (!options.owner.empty()) {
     CO_ASSIGN_OR_RETURN(database.owner, FindRole(*roles, options.owner, *context));
-    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope.user, database.owner));
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope, database.owner));
   }
   SetFlags(options, &database);
   CO_ASSIGN_OR_RETURN(const auto there, co_await LockName(create->name, context));

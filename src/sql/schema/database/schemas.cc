@@ -155,7 +155,7 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
   if (!create->authorization.empty()) {
     CO_ASSIGN_OR_RETURN(owner, FindRole(*roles, create->authorization, *context));
-    CO_RETURN_IF_ERROR(CheckIsMember(*roles, user, owner));
+    CO_RETURN_IF_ERROR(CheckIsMember(*roles, context->scope, owner));
     if (schema.name.empty()) schema.name = roles->NameOf(owner);
   }
   CO_RETURN_IF_ERROR(CheckSchemaName(schema.name));

@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/session_role.h"
 #include "sql/settings/settings_table.h"
 #include "sql/types/errors.h"
@@ -45,10 +46,12 @@ Task<SqlStatus> CheckRolesUnchanged(std::vector<DescriptorId> subjects, RolesPtr
 
 }  // namespace
 
-Identity::Identity(const SessionServices* services, Settings* settings, Transaction* txn)
+Identity::Identity(const SessionServices* services, Settings* settings, Transaction* txn,
+                   DescriptorId database)
     : services_(*services),
       settings_(*settings),
       txn_(*txn),
+      database_(database),
       secret_(CachedRoles()->stored().secret) {}
 
 SqlStatus Identity::CheckNotReplaced(const Roles& roles) const {
@@ -183,7 +186,7 @@ void Identity::ClaimIfPrivileged(std::string_view name) {
   }
 }
 
-SqlStatus Identity::CheckClaim(const Roles& roles, const Claim& claim) {
+SqlStatus Identity::CheckClaim(const Roles& roles, const Claim& claim) const {
   if (!claim.role_name.has_value()) {
     if (roles.IsSuperuser(claim.user)) return {};
     return errors::InsufficientPrivilege(
@@ -195,7 +198,9 @@ SqlStatus Identity::CheckClaim(const Roles& roles, const Claim& claim) {
   }
   if (role->id == claim.user) return {};
   const bool is_role = claim.setting == "role";
-  if (is_role ? roles.MayBecome(claim.user, role->id) : roles.IsSuperuser(claim.user)) return {};
+  if (is_role ? MayBecomeInDatabase(roles, database_, claim.user, role->id)
+              : roles.IsSuperuser(claim.user))
+    return {};
   return errors::InsufficientPrivilege(fmt::format("permission denied to set {} \"{}\"",
                                                    is_role ? "role" : "session authorization",
                                                    role->name));

@@ -16,7 +16,8 @@ namespace steno::sql {
 class Identity {
  public:
   // All pointers outlive it.
-  Identity(const SessionServices* services, Settings* settings, Transaction* txn);
+  Identity(const SessionServices* services, Settings* settings, Transaction* txn,
+           DescriptorId database);
 
   // Precedes each statement. Returns false if the cached roles are outdated: LoadRoles must follow.
   bool FollowCachedRoles();
@@ -69,13 +70,14 @@ class Identity {
     friend auto operator<=>(const Claim&, const Claim&) = default;
   };
 
-  static SqlStatus CheckClaim(const Roles& roles, const Claim& claim);
+  SqlStatus CheckClaim(const Roles& roles, const Claim& claim) const;
   SqlStatus CheckNotReplaced(const Roles& roles) const;
   void Follow(RolesPtr roles);
 
   const SessionServices& services_;
   Settings& settings_;
   Transaction& txn_;
+  const DescriptorId database_;
   const std::string secret_;  // StoredRoles::secret at the login, which differs between clusters
   RolesPtr followed_;         // that the settings agree with
   RolesPtr uncommitted_;      // with the transaction's own changes, if LoadRoles has read them

@@ -83,7 +83,7 @@ SessionState::SessionState(const SessionServices* services, SessionOptions optio
       settings_(options_.user, services->cluster_settings),
       temporary_(RowStorage{services->memory, services->spill}),
       txn_(services, &settings_, interrupt_, LabelOf(options_), std::move(callbacks.before_end)),
-      identity_(services, &settings_, &txn_),
+      identity_(services, &settings_, &txn_, database_.id),
       notices_(&settings_),
       row_ids_(services->row_ids),
       exec_host_(services, &txn_, &row_ids_),

@@ -133,6 +133,12 @@ class Replays:
         self.commit_by_replay()
         self.assertEqual(2, self.run_sql("SELECT v FROM hot"))
 
+    def test_a_lock_of_the_transaction_does_not_prevent_a_retry(self):
+        self.behind_a_writer("DO $$ BEGIN PERFORM pg_try_advisory_xact_lock(30); PERFORM FROM hot;"
+                             "UPDATE hot SET v = v + 1; END $$")
+        self.assertEqual(2, self.run_sql("SELECT v FROM hot"))
+        self.assertTrue(self.other.execute("SELECT pg_try_advisory_xact_lock(30)").fetchone()[0])
+
     def test_a_replay_does_not_take_a_session_lock_twice(self):
         self.run_sql("BEGIN", "SELECT count(*) FROM log", "SELECT pg_advisory_lock(31)")
         with self.assertRaises(errors.SerializationFailure):

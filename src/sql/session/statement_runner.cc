@@ -157,7 +157,7 @@ Task<Outcome> StatementRunner::Run(StatementCall call) {
     co_await txn_.AlignIsolation();
   }
   // A statement that has waited for a lock should see what the last holder has committed.
-  if (txn_.effects().irreversible() && *outcome == ExecuteOutcome::kComplete &&
+  if (txn_.effects().may_have_waited() && *outcome == ExecuteOutcome::kComplete &&
       !std::get<Portals*>(parts_)->HasCursorsOfTransaction()) {
     co_await txn_.DropUnusedKv();
   }

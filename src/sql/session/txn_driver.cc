@@ -234,7 +234,7 @@ Task<Outcome> TxnDriver::Drive(const Step* step) {
   for (size_t next = log_.entries().size();;) {
     const bool repeats = next < log_.entries().size();
     const RetryPhase phase = repeats ? RetryPhase::kStatement : step->phase;
-    // An implicit commit is retried although its deferred triggers have waited for a lock.
+    // Deferred triggers prevent the retry of an implicit commit only by lasting effects.
     const bool was_irreversible = txn_.effects().irreversible();
     const auto commits = txn_.ended().commits;
     if (!repeats) {

@@ -67,7 +67,7 @@ CallEffect EffectOfCall(CoordinationCall::Kind kind) {
 }
 
 SqlStatus BeginCall(CallEffect effect, LastingEffects* effects) {
-  if (effect == CallEffect::kObserves) effects->NoteIrreversible();
+  if (effect == CallEffect::kObserves) effects->NoteObservation();
   if (effect == CallEffect::kNone || effect == CallEffect::kObserves) return {};
   return effects->BeginLasting(effect == CallEffect::kIdempotent);
 }
@@ -76,7 +76,7 @@ SqlStatus BeginCall(CallEffect effect, LastingEffects* effects) {
 
 Task<SqlResult<int64_t>> SessionCalls::Answer(const AdvisoryCall* call) {
   LastingEffects& effects = transaction_->effects();
-  effects.NoteIrreversible();
+  effects.NoteObservation();
   // Even an attempt that gets no lock counts: its replay could get it. SessionLocks keeps a retry
   // of the statement from counting a lock twice.
   if (!call->of_transaction) CO_RETURN_IF_ERROR(effects.BeginLasting(/*is_idempotent=*/true));

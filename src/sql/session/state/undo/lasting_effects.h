@@ -10,10 +10,15 @@ namespace steno::sql {
 // repeat.
 class LastingEffects {
  public:
-  // The message must not run again: it has waited for a lock, say, or a procedure has committed.
+  // The message must not run again: a procedure has committed, say.
   // A later message may still replay the transaction.
   void NoteIrreversible() { irreversible_ = true; }
   bool irreversible() const { return irreversible_; }
+  // The message has taken a lock or read outside its transaction, perhaps after a wait. A retry
+  // does no harm.
+  void NoteObservation() { has_observed_ = true; }
+  // Whether later statements should see what others have committed meanwhile.
+  bool may_have_waited() const { return has_observed_ || irreversible_; }
 
   // Called before an effect that no rollback undoes. It ends all retries and replays of the
   // transaction, and unless it `is_idempotent`, those of its statement too. Fails with 40001 in a
@@ -39,10 +44,11 @@ class LastingEffects {
   // Counts those of all messages.
   int64_t session_changes() const { return session_changes_; }
 
-  void EndMessage() { irreversible_ = has_lasting_ = false; }
+  void EndMessage() { irreversible_ = has_lasting_ = has_observed_ = false; }
 
  private:
   bool irreversible_ = false;
+  bool has_observed_ = false;
   bool has_lasting_ = false;
   bool is_replaying_ = false;
   int64_t session_changes_ = 0;

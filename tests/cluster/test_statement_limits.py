@@ -168,11 +168,24 @@ class NodeTest(unittest.TestCase):
                          r"(?s)fatal signal SIGBUS, stack trace:.*Like.*"
                          r"while running fingerprint=-?\d+ statement=SELECT repeat\(\$1, \$2\) LIKE")
 
+    def test_log_statement(self):
+        for sql in ("SET log_statement = ddl", "SELECT 111111111", "CREATE ROLE logged PASSWORD 'unseen'",
+                    "SET log_statement = 'all'", "SELECT 987654321"):
+            self.client.run(sql)
+        c.wait_until(lambda: "statement=SELECT 987654321" in self.node.log_text(), 30, "it is logged")
+        self.assertIn("CREATE ROLE logged", self.node.log_text())
+        self.assertNotRegex(self.node.log_text(), "SELECT 111111111|unseen")
+
+    def test_settings_that_matter_are_not_ignored(self):
+        for setting in ("exit_on_error = on", "session_preload_libraries = guard", "backslash_quote = off",
+                        "default_table_access_method = columnar", "plpgsql.extra_errors = 'all'"):
+            self.assertIn("is not supported", self.client.run("SET " + setting), setting)
+
     def test_settings_without_effect_warn(self):
-        for setting in ("work_mem = '1GB'", "join_collapse_limit = 2", "log_statement = 'all'",
+        for setting in ("work_mem = '1GB'", "join_collapse_limit = 2", "log_duration = on",
                         "temp_file_limit = 1", "quote_all_identifiers = on",
                         "plan_cache_mode = force_custom_plan", "tcp_keepalives_idle = 60",
-                        "log_lock_waits = on", "plpgsql.extra_errors = 'all'"):
+                        "log_lock_waits = on", "plpgsql.extra_warnings = 'all'"):
             self.assertRegex(self.client.run("SET " + setting), "^WARNING: .* has no effect", setting)
         for sql in ("SELECT set_config('work_mem', '8MB', true)", "ALTER ROLE root SET work_mem = 99"):
             self.assertIn("has no effect", self.client.run(sql))

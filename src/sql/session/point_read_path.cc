@@ -34,7 +34,8 @@ bool PointReadPath::Begin() {
   if (state != Transaction::State::kIdle && state != Transaction::State::kExplicit) return false;
   const Settings& settings = state_.settings();
   if (settings.max_staleness_ms() > 0 || settings.strict() || txn_.reads_past()) return false;
-  if (settings.low_priority()) return false;
+  if (settings.low_priority() || settings.audit().in_server_log == LoggedStatements::kAll)
+    return false;
   if (settings.audit().MayLogReads() || monitor_.auditor()->awaits_settings()) return false;
   return state_.identity().is_verified() && settings.log_min_duration_ms() < 0 &&
          state_.format_is_current();

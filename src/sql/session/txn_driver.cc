@@ -69,6 +69,7 @@ struct TxnDriver::Replay {
 
 Task<Outcome> TxnDriver::Run(StatementCall call) {
   if (call.is_empty()) co_return ExecuteOutcome::kEmpty;
+  monitor_.LogStatement(call, RowOf(call).tag);
   StatementTotals totals;
   call.totals = &totals;
   MarkRestartPoint();

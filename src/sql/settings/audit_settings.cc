@@ -38,6 +38,11 @@ constexpr std::pair<std::string_view, bool AuditSettings::*> kAuditSwitches[] = 
 }  // namespace
 
 void AuditSettings::Apply(std::string_view name, const std::string& value) {
+  if (name == "log_statement") {
+    using enum LoggedStatements;
+    in_server_log = value == "all" ? kAll : value == "mod" ? kMod : value == "ddl" ? kDdl : kNone;
+    return;
+  }
   if (name == "pgaudit.log") classes = ParseAuditClasses(value).value_or(classes);
   if (name == "pgaudit.log_level") log_level = value;
   if (name == "pgaudit.log_parameter_max_size")

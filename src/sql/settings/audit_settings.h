@@ -10,8 +10,12 @@ namespace steno::sql {
 
 enum class AuditClass : uint8_t { kRead, kWrite, kFunction, kRole, kDdl, kMisc, kMiscSet };
 
+// The values of log_statement. Each includes those before it.
+enum class LoggedStatements : uint8_t { kNone, kDdl, kMod, kAll };
+
 struct AuditSettings {
-  uint8_t classes = 0;  // one bit for each AuditClass
+  LoggedStatements in_server_log = LoggedStatements::kNone;  // independent of pgaudit.*
+  uint8_t classes = 0;                                       // one bit for each AuditClass
   bool log_catalog = true;
   bool log_client = false;
   bool log_parameter = false;
@@ -26,7 +30,7 @@ struct AuditSettings {
   bool enabled() const { return classes != 0 || !role.empty(); }
   bool Logs(AuditClass one) const { return (classes & (1U << static_cast<unsigned>(one))) != 0; }
   bool MayLogReads() const { return Logs(AuditClass::kRead) || !role.empty(); }
-  // REQUIRES: IsAuditSetting(name), and the value is canonical.
+  // REQUIRES: IsAuditSetting(name) or log_statement, and the value is canonical.
   void Apply(std::string_view name, const std::string& value);
 };
 

@@ -24,6 +24,7 @@ constexpr std::string_view kEffectiveSettings[] = {"application_name",
                                                    "default_text_search_config",
                                                    "default_transaction_isolation",
                                                    "default_transaction_read_only",
+                                                   "default_with_oids",
                                                    "event_triggers",
                                                    "extra_float_digits",
                                                    "hnsw.ef_search",
@@ -34,6 +35,7 @@ constexpr std::string_view kEffectiveSettings[] = {"application_name",
                                                    "lo_compat_privileges",
                                                    "lock_timeout",
                                                    "log_min_duration_statement",
+                                                   "log_statement",
                                                    "restrict_nonsystem_relation_kind",
                                                    "role",
                                                    "row_security",
@@ -67,10 +69,42 @@ constexpr std::string_view kAbsentFeatures[] = {"enable_async_append",
                                                 "synchronize_seqscans",
                                                 "update_process_title"};
 
-// Steno has one behaviour for each of these, and results depend on it.
-constexpr std::string_view kFixedSettings[] = {
-    "array_nulls",          "lc_monetary", "lc_numeric", "lc_time", "timezone_abbreviations",
-    "transform_null_equals"};
+// The settings that may be ignored, because they change no result and no access. A final "*" stands
+// for any ending. All others are refused, unless their value describes what Steno does.
+constexpr std::string_view kIgnorableSettings[] = {
+    // Plans
+    "constraint_exclusion", "cpu_*", "cursor_tuple_fraction", "default_statistics_target",
+    "effective_*", "enable_*", "force_parallel_mode", "from_collapse_limit", "geqo*", "gin_*",
+    "hnsw.*", "ivfflat.*", "jit*", "join_collapse_limit", "max_parallel_*", "min_parallel_*",
+    "parallel_*", "plan_cache_mode", "random_page_cost", "recursive_worktable_factor",
+    "seq_page_cost", "synchronize_seqscans",
+    // Memory, files and waits
+    "backend_flush_after", "client_connection_check_interval", "commit_delay", "commit_siblings",
+    "deadlock_timeout", "default_toast_compression", "default_transaction_deferrable",
+    "file_copy_method", "hash_mem_multiplier", "io_combine_limit", "logical_decoding_work_mem",
+    "maintenance_*", "max_stack_depth", "post_auth_delay", "synchronous_commit", "tcp_*", "temp_*",
+    "transaction_deferrable", "vacuum_*", "wal_*", "work_mem",
+    // Logs, messages and statistics
+    "backtrace_functions", "compute_query_id", "debug_*", "escape_string_warning",
+    "icu_validation_level", "lc_messages", "log_*", "md5_password_warnings",
+    "stats_fetch_consistency", "trace_*", "track_*", "update_process_title",
+    // For what Steno refuses anyway
+    "allow_system_table_mods", "dynamic_library_path", "extension_*", "ignore_*",
+    "password_encryption", "xmlbinary", "xmloption", "zero_damaged_pages",
+    // pg_dump sets it. Names then mean the same, with fewer quotes.
+    "quote_all_identifiers"};
+
+bool IsIgnorable(std::string_view name) {
+  return std::ranges::any_of(kIgnorableSettings, [name](std::string_view pattern) {
+    return pattern.ends_with('*') ? name.starts_with(pattern.substr(0, pattern.size() - 1))
+                                  : name == pattern;
+  });
+}
+
+bool HasEffect(const SettingDefinition& setting) {
+  return setting.cluster != nullptr || setting.name.starts_with("steno.") ||
+         IsAuditSetting(setting.name) || std::ranges::count(kEffectiveSettings, setting.name) > 0;
+}
 
 // Whether the locale formats the category `name` as Steno does. "" is the server's own locale.
 bool IsBuiltInLocale(std::string_view name, std::string_view value) {
@@ -92,6 +126,7 @@ bool DescribesSteno(const SettingDefinition& setting, const std::string& value) 
   if (name.ends_with(".iterative_scan")) return true;
   // A commit always waits for a majority, and is visible on every node.
   if (name == "synchronous_commit") return value != "off";
+  if (name == "backslash_quote") return value != "off";
   if (name == "temp_tablespaces") return value == "pg_default";
   if (name == "timezone_abbreviations") return absl::AsciiStrToLower(value) == "default";
   // No tablespace has a directory, so pg_dumpall sets it.
@@ -120,10 +155,7 @@ std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view
   if (setting == nullptr && name.starts_with("plpgsql.") && !PlpgsqlHonors(name, value)) {
     return NoEffect(name);
   }
-  if (setting == nullptr || setting->cluster != nullptr || setting->name.starts_with("steno.") ||
-      IsAuditSetting(setting->name) || std::ranges::count(kEffectiveSettings, setting->name) > 0) {
-    return std::nullopt;
-  }
+  if (setting == nullptr || HasEffect(*setting)) return std::nullopt;
   const SqlResult<std::string> canonical = CanonicalSetting(*setting, value);
   if (!canonical.has_value() || DescribesSteno(*setting, *canonical)) return std::nullopt;
   if (const PlanMethodSetting* const planner = FindPlanMethodSetting(setting->name)) {
@@ -137,7 +169,12 @@ std::optional<SqlError> WarningIfIgnored(std::string_view name, std::string_view
 
 SqlStatus CheckIgnorable(std::string_view name, std::string_view value) {
   const SettingDefinition* const setting = FindSettingDefinition(name);
-  if (setting == nullptr || std::ranges::count(kFixedSettings, setting->name) == 0) return {};
+  if (name == "plpgsql.extra_errors" && !PlpgsqlHonors(name, value))
+    return errors::FeatureNotSupported("plpgsql.extra_errors is not supported");
+  if (setting == nullptr || HasEffect(*setting) || IsIgnorable(setting->name)) return {};
+  // No session can change the others.
+  using enum SettingDefinition::Context;
+  if (setting->context != kUser && setting->context != kSuperuser) return {};
   ASSIGN_OR_RETURN(const std::string canonical, CanonicalSetting(*setting, value));
   if (DescribesSteno(*setting, canonical)) return {};
   return errors::FeatureNotSupported(setting->name + " = " + canonical + " is not supported")

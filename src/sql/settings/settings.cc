@@ -635,7 +635,7 @@ void Settings::Apply(const std::string& name) {
     execution_.strict = *value == "on";
   } else if (name == "client_min_messages") {
     min_messages_ = *value;
-  } else if (IsAuditSetting(name)) {
+  } else if (IsAuditSetting(name) || name == "log_statement") {
     audit_.Apply(name, *value);
   } else if (const PlanMethodSetting* const planner = FindPlanMethodSetting(name)) {
     planning_.methods.Set(planner->method, *value == planner->discouraging_value);

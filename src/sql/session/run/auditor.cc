@@ -16,17 +16,6 @@
 namespace steno::sql {
 namespace {
 
-std::string OwnTextOf(const PreparedStatement& statement) {
-  // The offsets of a statement of PREPARE are not those of its source.
-  if (statement.from_sql || statement.source == nullptr) return ToSql(*statement.statement());
-  const ParsedStatement& parsed = statement.parsed;
-  if (statement.shared == nullptr) {
-    return statement.source->substr(parsed.begin, parsed.end - parsed.begin);
-  }
-  const std::string& text = *statement.source;
-  return text.substr(0, text.find_last_not_of("; \n") + 1);
-}
-
 bool IsAuditedByItsPlan(ast::StatementKind kind) {
   using Kind = ast::StatementKind;
   return kind == Kind::kSelect || kind == Kind::kInsert || kind == Kind::kUpdate ||
@@ -156,6 +145,17 @@ bool ClientWants(const std::string& level, const Settings& settings) {
 }
 
 }  // namespace
+
+std::string OwnTextOf(const PreparedStatement& statement) {
+  // The offsets of a statement of PREPARE are not those of its source.
+  if (statement.from_sql || statement.source == nullptr) return ToSql(*statement.statement());
+  const ParsedStatement& parsed = statement.parsed;
+  if (statement.shared == nullptr) {
+    return statement.source->substr(parsed.begin, parsed.end - parsed.begin);
+  }
+  const std::string& text = *statement.source;
+  return text.substr(0, text.find_last_not_of("; \n") + 1);
+}
 
 Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) {
   // The statements of a deferred trigger may have no caller that NoteCode could mark.

@@ -25,6 +25,9 @@
 
 namespace steno::sql {
 
+// Returns the statement without the others of its message. REQUIRES: it has a syntax tree.
+std::string OwnTextOf(const PreparedStatement& statement);
+
 class Auditor {
  public:
   // All outlive it.

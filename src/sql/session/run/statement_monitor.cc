@@ -29,6 +29,16 @@ std::string_view SqlstateOf(const SqlError* error) {
   return error == nullptr ? std::string_view() : std::string_view(error->sqlstate);
 }
 
+// The lowest value of log_statement that selects it.
+LoggedStatements LogLevelOfStatement(const ast::Statement& tree, std::string_view tag) {
+  if (tree.kind == ast::StatementKind::kExplain)
+    return LogLevelOfStatement(*ast::As<ast::ExplainStatement>(tree).statement, "");
+  const AuditClass of = ClassifyStatement(tree, tag).audit_class;
+  if (of == AuditClass::kWrite) return LoggedStatements::kMod;
+  const bool defines = of == AuditClass::kDdl || of == AuditClass::kRole;
+  return defines ? LoggedStatements::kDdl : LoggedStatements::kAll;
+}
+
 }  // namespace
 
 StatementCounts* StatementMonitor::CountsOf(PreparedStatement* statement) {
@@ -133,6 +143,31 @@ void StatementMonitor::CountRestart(PreparedStatement* statement) {
   if (counts == nullptr) return;
   counts->AddRestart();
   services_.statement_stats->NoteRestart();
+}
+
+void StatementMonitor::LogStatement(const StatementCall& call, std::string_view tag) {
+  const LoggedStatements wanted = state_.settings().audit().in_server_log;
+  if (wanted == LoggedStatements::kNone || call.tree() == nullptr) return;
+  LoggedStatements level = LogLevelOfStatement(*call.tree(), tag);
+  const std::string text = OwnTextOf(*call.statement);
+  bool has_secret = MayHoldSecret(text);
+  const ast::ExecuteStatement* const execute = ExecuteWithin(*call.tree());
+  const PreparedPtr executed = execute == nullptr ? nullptr : statements_.Find(execute->name);
+  if (executed != nullptr && executed->statement() != nullptr) {
+    level = std::min(level, LogLevelOfStatement(*executed->statement(), ""));
+    has_secret = has_secret || MayHoldSecret(OwnTextOf(*executed));
+  }
+  if (level > wanted || !LogEnabled(LogLevel::kInfo)) return;
+  const std::string line = OnOneLine(has_secret ? WithoutStrings(text) : text);
+  const SessionOptions& session = state_.options();
+  const std::string& database = state_.database().name;
+  LogEntry entry{.text = fmt::format("sql: running pid={} database={} statement={}",
+                                     session.process_id, database, line),
+                 .message = "sql: running",
+                 .fields = ClientLogFields(session.user, database, session.process_id,
+                                           session.client_address)};
+  entry.fields.push_back({"statement", line});
+  WriteLog(entry);
 }
 
 void StatementMonitor::NotePlan(const PlanPtr& plan, const kv::TxnCosts& before,

@@ -18,7 +18,10 @@ class StatementMonitor {
   // The arguments outlive it.
   StatementMonitor(SessionState* state, SessionCatalog* catalog,
                    const PreparedStatements* statements)
-      : state_(*state), services_(state->services()), auditor_(state, catalog, statements) {}
+      : state_(*state),
+        services_(state->services()),
+        statements_(*statements),
+        auditor_(state, catalog, statements) {}
 
   Auditor* auditor() { return &auditor_; }
 
@@ -38,6 +41,8 @@ class StatementMonitor {
   // The statement or its transaction has met a conflict.
   void CountRestart(PreparedStatement* statement);
 
+  // Logs a statement of the client before it runs, if log_statement selects it.
+  void LogStatement(const StatementCall& call, std::string_view tag);
   // Keeps the message's last plan and its waits for LogIfSlow.
   void NotePlan(const PlanPtr& plan, const kv::TxnCosts& before, const kv::TxnCosts& after);
   // Logs the message if it has taken log_min_duration_statement.
@@ -61,6 +66,7 @@ class StatementMonitor {
 
   SessionState& state_;
   const SessionServices& services_;
+  const PreparedStatements& statements_;
   Auditor auditor_;
   PlanPtr logged_plan_;
   kv::TxnCosts logged_costs_;

@@ -31,6 +31,7 @@ void AddSessionFunctions(FunctionList* out);
 void AddSequenceFunctions(FunctionList* out);
 void AddAccessFunctions(FunctionList* out);
 void AddAclFunctions(FunctionList* out);
+void AddStatisticsFunctions(FunctionList* out);
 void AddBackendFunctions(FunctionList* out);
 void AddSizeFunctions(FunctionList* out);
 void AddCoordinationFunctions(FunctionList* out);

@@ -116,6 +116,7 @@ class Registry {
     AddReplicationFunctions(&list_);
     AddFunctionsOfFormat7(&list_);
     AddOwnRangeFunctions(&list_);
+    AddStatisticsFunctions(&list_);
     uint32_t oid = kFirstFunctionOid;
     uint32_t operator_oid = kFirstOperatorOid;
     for (FunctionDef& def : list_) {

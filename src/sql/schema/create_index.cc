@@ -52,6 +52,12 @@ SqlResult<std::string> ClassNameOf(const ast::Names& given, const ColumnDescript
   if (name == "inet_ops" && (column.type.id == kInetType || column.type.id == kCidrType)) {
     return method == "gist" ? name : std::string();
   }
+  // These have the order of the type's own class.
+  const bool is_address = column.type.id == kInetType || column.type.id == kCidrType;
+  const bool is_text = column.type.id == TypeId::kText || column.type.id == TypeId::kVarchar;
+  if ((name == "cidr_ops" && is_address) || (name == "varchar_ops" && is_text)) {
+    if (method.empty() || method == "btree" || method == "hash") return name;
+  }
   const bool text = column.type.id == TypeId::kVarchar && name == "text_ops";
   const TypeInfo* info = FindType(column.type.id);
   if (text || (info != nullptr && name == std::string(info->name) + "_ops")) return std::string();

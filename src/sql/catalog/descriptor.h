@@ -124,7 +124,7 @@ struct IndexDescriptor {
   bool nulls_not_distinct = false;
   // In a partition: the OID of the partitioned table's index that this one is attached to.
   DescriptorId inherited_from = 0;
-  // WITH (m = 16). Only indexes of vectors keep theirs.
+  // WITH (m = 16). Only those of vector indexes have an effect.
   std::vector<std::pair<std::string, std::string>> options = {};
   // Not public yet, but its build has passed all rows (schema/index/surplus_entries.h).
   bool filled = false;

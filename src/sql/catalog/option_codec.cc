@@ -12,6 +12,19 @@ namespace {
 // SQL cannot write this name.
 constexpr std::string_view kStreamedOption = "\xffstreamed";
 constexpr std::string_view kLogInTablespace = "tablespace";
+// Precedes the id of an index, a space, and the name of one of its options.
+constexpr std::string_view kIndexOption = "\xffindex ";
+
+std::string PrefixOfOptions(const IndexDescriptor& index) {
+  return std::string(kIndexOption) + std::to_string(index.id) + " ";
+}
+
+void UnpackIndexOption(const std::string& name, const std::string& value, TableDescriptor* table) {
+  for (IndexDescriptor& index : table->indexes) {
+    const std::string prefix = PrefixOfOptions(index);
+    if (name.starts_with(prefix)) index.options.emplace_back(name.substr(prefix.size()), value);
+  }
+}
 
 }  // namespace
 
@@ -21,10 +34,18 @@ NamedValues PackTableOptions(const TableDescriptor& table) {
   if (table.streamed) {
     fields.emplace_back(kStreamedOption, table.logs_in_tablespace ? kLogInTablespace : "");
   }
-  return table.stored_order.Merge(std::move(fields), table.options);
+  NamedValues stored = table.stored_order.Merge(std::move(fields), table.options);
+  for (const IndexDescriptor& index : table.indexes) {
+    if (IsVectorMethod(MethodOf(index).name)) continue;
+    for (const auto& [name, value] : index.options)
+      stored.emplace_back(PrefixOfOptions(index) + name, value);
+  }
+  return stored;
 }
 
 void UnpackTableOptions(NamedValues stored, TableDescriptor* table) {
+  for (const auto& [name, value] : stored) UnpackIndexOption(name, value, table);
+  std::erase_if(stored, [](const auto& option) { return option.first.starts_with(kIndexOption); });
   const NamedValues fields = table->stored_order.Extract(
       [](const auto& option) {
         return option.first == kStreamedOption || option == ForeignKeysOffOption();

@@ -7,7 +7,8 @@
 
 namespace steno::sql {
 
-// `streamed` and `enforces_foreign_keys` are stored as options of the table.
+// `streamed`, `enforces_foreign_keys` and the options of other indexes than vector indexes are
+// stored as options of the table.
 NamedValues PackTableOptions(const TableDescriptor& table);
 void UnpackTableOptions(NamedValues stored, TableDescriptor* table);
 

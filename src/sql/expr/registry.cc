@@ -273,7 +273,8 @@ namespace {
 
 // The type in whose name the operators of `type` are defined.
 TypeId OperatorType(TypeId type) {
-  if (type == TypeId::kVarchar || type == TypeId::kUnknown) return TypeId::kText;
+  if (type == TypeId::kVarchar || type == TypeId::kUnknown || type == TypeId::kPgNodeTree)
+    return TypeId::kText;
   if (IsReg(type) || IsSearchName(type) || type == TypeId::kXid || type == TypeId::kCid) {
     return TypeId::kOid;
   }

@@ -243,6 +243,7 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   CO_RETURN_IF_ERROR(Include(constraint->include, *table, &index));
   ConstraintDescriptor made = KeyConstraintOf(*constraint, &index);
   index.nulls_not_distinct = nulls_not_distinct;
+  KeepIndexOptions(constraint->storage, context->format, &index);
   CO_ASSIGN_OR_RETURN(
       made, co_await NameKey(std::move(made), std::move(name), columns, &before, &index, context));
   if (index.primary) {

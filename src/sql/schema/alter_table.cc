@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "sql/catalog/rows/index_method.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/database/publications.h"
@@ -406,6 +407,25 @@ SqlStatus CheckKeepsColumnsOfQuery(const AlterAction& action, const TableDescrip
       .WithDetail("This operation is not supported for materialized views.");
 }
 
+// SET (..) and RESET (..).
+Task<SqlStatus> ChangeIndexOptions(const AlterAction* action, FoundEntry found,
+                                   SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(found.entry.id, context));
+  IndexDescriptor& index =
+      *std::ranges::find(table.indexes, found.entry.index_oid, &IndexDescriptor::oid);
+  const bool sets = action->type == AlterAction::Type::kSetOptions;
+  if (sets) CO_RETURN_IF_ERROR(CheckIndexOptions(action->options));
+  if (IsVectorMethod(MethodOf(index).name)) {
+    NoteNoEffect("this form of ALTER INDEX", context);
+    co_return SqlStatus();
+  }
+  for (const ast::Option& option : action->options)
+    std::erase_if(index.options, [&](const auto& kept) { return kept.first == option.name; });
+  if (sets) KeepIndexOptions(action->options, context->format, &index);
+  PutChanged(std::make_shared<const TableDescriptor>(std::move(table)), context);
+  co_return SqlStatus();
+}
+
 Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry found,
                            SchemaContext* context) {
   using Type = AlterAction::Type;
@@ -417,9 +437,9 @@ Task<SqlStatus> AlterIndex(const ast::AlterTableStatement* alter, FoundEntry fou
       done = co_await AttachIndex(&action, found, context);
     } else if (action.type == Type::kSetTablespace) {
       done = co_await CheckTablespaceOfIndex(action.text, KeyIdOf(table).tablespace, context);
-    } else if (action.type == Type::kSetOptions || action.type == Type::kResetOptions ||
-               action.type == Type::kOwnerTo) {
-      if (action.type == Type::kSetOptions) CO_RETURN_IF_ERROR(CheckIndexOptions(action.options));
+    } else if (action.type == Type::kSetOptions || action.type == Type::kResetOptions) {
+      done = co_await ChangeIndexOptions(&action, found, context);
+    } else if (action.type == Type::kOwnerTo) {
       NoteNoEffect("this form of ALTER INDEX", context);
     } else {
       done = Unsupported("this form of ALTER INDEX");

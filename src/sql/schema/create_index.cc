@@ -302,6 +302,7 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
   CO_RETURN_IF_ERROR(
       co_await CheckTablespaceOfIndex(create->tablespace, table->tablespace, context));
   ReportIndexLimits(*builder, context);
+  KeepIndexOptions(create->storage, context->format, &index);
   CO_ASSIGN_OR_RETURN(index.oid, co_await AllocateDescriptorIds(context->db, 1));
   index.id = index.oid;
   const IndexBuild made = {

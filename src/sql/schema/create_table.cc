@@ -165,6 +165,7 @@ Task<SqlStatus> AddKey(const Key* key, TableDescriptor* table, std::vector<std::
                       IndexOver(*table, key->columns, primary, key->constraint->position));
   CO_RETURN_IF_ERROR(Include(key->constraint->include, *table, &index));
   ConstraintDescriptor constraint = KeyConstraintOf(*key->constraint, &index);
+  KeepIndexOptions(key->constraint->storage, context->format, &index);
   std::string columns;
   for (const std::string& name : key->columns) columns += (columns.empty() ? "" : "_") + name;
   if (!key->constraint->name.empty()) {

@@ -157,7 +157,8 @@ SqlStatus BindGenerated(const ast::ColumnDef& definition, TableDescriptor* table
 }
 
 SqlStatus CheckKeyType(const ColumnDescriptor& column) {
-  if (IsKeyType(column.type.id)) return {};
+  // Queries may sort by a pg_node_tree, but release 0.5 cannot maintain an index on one.
+  if (IsKeyType(column.type.id) && column.type.id != TypeId::kPgNodeTree) return {};
   return errors::Make(sqlstate::kUndefinedObject,
                       fmt::format("data type {} has no default operator class for access method "
                                   "\"btree\"",

@@ -212,6 +212,7 @@ Family FamilyOf(TypeId type) {
     case TypeId::kFloat8:
       return Family::kDouble;
     case TypeId::kText:
+    case TypeId::kPgNodeTree:
     case TypeId::kVarchar:
     case TypeId::kName:
     case TypeId::kChar:

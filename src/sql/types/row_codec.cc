@@ -60,6 +60,7 @@ Form FormOf(TypeId type) {
     case TypeId::kFloat8:
       return Form::kDouble;
     case TypeId::kText:
+    case TypeId::kPgNodeTree:
     case TypeId::kVarchar:
     case TypeId::kBpchar:
     case TypeId::kName:

@@ -6,6 +6,7 @@
 #include "base/status_macros.h"
 #include "sql/catalog/foreign_key_switch.h"
 #include "sql/catalog/num_replicas.h"
+#include "sql/catalog/rows/index_method.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/types/errors.h"
@@ -97,6 +98,15 @@ SqlStatus CheckIndexOptions(const std::vector<ast::Option>& options) {
         .WithHint("Set it on the table, which includes its indexes.");
   }
   return {};
+}
+
+void KeepIndexOptions(const std::vector<ast::Option>& options, ClusterFormat format,
+                      IndexDescriptor* index) {
+  if (format < ClusterFormat::kNinth || IsVectorMethod(MethodOf(*index).name)) return;
+  for (const ast::Option& option : options) {
+    std::erase_if(index->options, [&](const auto& kept) { return kept.first == option.name; });
+    index->options.emplace_back(option.name, option.text.empty() ? "true" : option.text);
+  }
 }
 
 SqlError ForeignKeysStayOn() {

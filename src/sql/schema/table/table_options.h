@@ -13,6 +13,9 @@ Task<SqlStatus> SetTableOptions(const std::vector<ast::Option>* options, TableDe
 
 // Checks the names of the options of an index or a key. 22023.
 SqlStatus CheckIndexOptions(const std::vector<ast::Option>& options);
+// Keeps them for the catalog and dumps, from cluster format 9 on. Vector indexes take their own.
+void KeepIndexOptions(const std::vector<ast::Option>& options, ClusterFormat format,
+                      IndexDescriptor* index);
 
 // The warning for a role that tries to turn off foreign keys and is no superuser.
 SqlError ForeignKeysStayOn();

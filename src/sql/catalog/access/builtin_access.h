@@ -1,4 +1,4 @@
-// The privileges on built-in objects in one database (ADR 37). They are loaded with the roles, and
+// The privileges on built-in objects in one database (ADR 41). They are loaded with the roles, and
 // a change renews the database's privilege version, on which plans depend. root owns all objects.
 #pragma once
 

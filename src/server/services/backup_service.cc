@@ -32,6 +32,7 @@
 #include "server/services/backup_scheduler.h"
 #include "server/services/restore_attempts.h"
 #include "server/services/restored_catalog.h"
+#include "sql/catalog/access/log_access.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/descriptor.h"
@@ -146,7 +147,7 @@ Task<kv::KvResult<int64_t>> RaiseLastBackup(kv::Timestamp upto, kv::Txn* txn) {
 // Catalog, settings, and what is to be cleared. Not what is about the nodes of a cluster, and those
 // that hold locks.
 bool IsRestored(kv::KeyView key) {
-  if (key.starts_with(kv::keys::kCatalogPrefix)) return true;
+  if (key.starts_with(kv::keys::kCatalogPrefix) || sql::AllLogAccess().Contains(key)) return true;
   if (key == LastBackupKey() || key == sql::BackupHoldKey() || key == sql::BackedUpToKey() ||
       key == txn::BackupFenceKey() || key == kv::HistoryEpochKey() || key == BackupLags::Key()) {
     return false;

@@ -31,6 +31,12 @@ std::string EncodeLogAccess(const LogAccess& access) {
 
 }  // namespace
 
+kv::Span AllLogAccess() {
+  kv::Span all{LogAccessKey(""), LogAccessKey("")};
+  ++all.end.back();
+  return all;
+}
+
 LogAccess NewLogAccess(DescriptorId owner) {
   return {owner, {AclItem{owner, owner, kLogPrivileges, 0}}};
 }
@@ -58,12 +64,10 @@ void PutLogAccess(kv::Txn* txn, std::string_view log, const LogAccess& access) {
 }
 
 Task<SqlStatus> ChangeEachLogAccess(kv::Txn* txn, std::function<SqlStatus(LogAccess*)> change) {
-  kv::Span all{LogAccessKey(""), LogAccessKey("")};
-  ++all.end.back();
   std::map<kv::Key, std::string> records;
   std::function<void(kv::KeyView, std::string_view)> keep =
       [&records](kv::KeyView key, std::string_view bytes) { records.emplace(key, bytes); };
-  const auto scanned = co_await kv::ScanAll(txn, std::move(all), std::move(keep));
+  const auto scanned = co_await kv::ScanAll(txn, AllLogAccess(), std::move(keep));
   if (!scanned.has_value()) co_return FromKvError(scanned.error());
   for (const auto& [key, bytes] : records) {
     CO_ASSIGN_OR_RETURN(const LogAccess before, DecodeLogAccess(bytes));

@@ -25,6 +25,7 @@ struct LogAccess {
   friend bool operator==(const LogAccess&, const LogAccess&) = default;
 };
 
+kv::Span AllLogAccess();
 LogAccess NewLogAccess(DescriptorId owner);
 
 // nullopt: nobody has used the name. A log from before format 9 has no record; it belongs to root,

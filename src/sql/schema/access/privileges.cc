@@ -24,8 +24,10 @@ struct NamedTypeCollector : ReferenceVisitor {
   void VisitSql(const ReferenceOwner& /*owner*/, StoredSql* sql) override {
     AskedTypes types;
     for (const Reference& one : sql->References()) {
-      if (one.kind != Reference::Kind::kType && one.kind != Reference::Kind::kLabel) continue;
-      AddOwnType(Type{TypeId{one.id}}, 0, &types);
+      using Kind = Reference::Kind;
+      const bool is_literal = one.kind == Kind::kOid && TypeId{one.part} == TypeId::kRegType;
+      if (one.kind != Kind::kType && one.kind != Kind::kLabel && !is_literal) continue;
+      if (IsOwnType(TypeId{one.id})) AddAskedType(Type{TypeId{one.id}}, 0, &types);
     }
     for (const DescriptorId type : types) texts[type].emplace(sql->bytes());
   }

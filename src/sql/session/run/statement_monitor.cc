@@ -9,6 +9,7 @@
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/process_id.h"
 #include "sql/activity/statement_samples.h"
+#include "sql/audit/entry.h"
 #include "sql/plan/explain.h"
 #include "sql/redact/redact.h"
 #include "sql/services/plan_cache.h"
@@ -149,16 +150,14 @@ void StatementMonitor::LogStatement(const StatementCall& call, std::string_view 
   const LoggedStatements wanted = state_.settings().audit().in_server_log;
   if (wanted == LoggedStatements::kNone || call.tree() == nullptr) return;
   LoggedStatements level = LogLevelOfStatement(*call.tree(), tag);
-  const std::string text = OwnTextOf(*call.statement);
-  bool has_secret = MayHoldSecret(text);
   const ast::ExecuteStatement* const execute = ExecuteWithin(*call.tree());
   const PreparedPtr executed = execute == nullptr ? nullptr : statements_.Find(execute->name);
-  if (executed != nullptr && executed->statement() != nullptr) {
-    level = std::min(level, LogLevelOfStatement(*executed->statement(), ""));
-    has_secret = has_secret || MayHoldSecret(OwnTextOf(*executed));
-  }
+  const bool is_prepared = executed != nullptr && executed->statement() != nullptr;
+  if (is_prepared) level = std::min(level, LogLevelOfStatement(*executed->statement(), ""));
   if (level > wanted || !LogEnabled(LogLevel::kInfo)) return;
-  const std::string line = OnOneLine(has_secret ? WithoutStrings(text) : text);
+  const SecretInputs inputs = is_prepared ? Redact(OwnTextOf(*executed)).inputs : SecretInputs();
+  const std::string line = OnOneLine(
+      Redact(OwnTextOf(*call.statement), {.executed = is_prepared ? &inputs : nullptr}).text);
   const SessionOptions& session = state_.options();
   const std::string& database = state_.database().name;
   LogEntry entry{.text = fmt::format("sql: running pid={} database={} statement={}",

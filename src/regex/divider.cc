@@ -59,8 +59,8 @@ bool TakeIgnoringCase(std::string_view prefix, std::string_view* text) {
 Divider::Divider(Scanner* scanner, std::vector<std::string_view>* groups)
     : scanner_(*scanner),
       groups_(*groups),
-      steps_max_(scanner->steps() + kSearchSteps +
-                 (kSearchStepsPerByte * scanner->text().size())) {}
+      steps_max_(scanner->steps() + kSearchSteps + (kSearchStepsPerByte * scanner->text().size())) {
+}
 
 // A sequence without back references is never tried twice, and so needs no limit.
 bool Divider::GoesOn(const Part& part) {

@@ -53,9 +53,14 @@ class Re2Writer {
     out_.text += ']';
   }
 
-  // Whether the item begins and ends with a word character.
+  // Whether the item has word characters, and no others.
   bool IsOfWord(const Node* item) const {
     if (item == nullptr) return false;
+    if (item->kind == Node::Kind::kGroup || item->kind == Node::Kind::kSequence) {
+      return !item->children.empty() &&
+             std::ranges::all_of(item->children,
+                                 [this](const Node& child) { return IsOfWord(&child); });
+    }
     if (item->kind == Node::Kind::kRepeat) return item->min > 0 && IsOfWord(item->children.data());
     return item->kind == Node::Kind::kSet &&
            !syntax_.sets[item->number].Overlaps(FindClass("word", Alphabet::kAscii)->Complement());

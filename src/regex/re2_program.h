@@ -1,5 +1,5 @@
 // Re2Program: a regular expression as RE2 runs it. RE2 is not exception-safe, so no allocation
-// throws while it runs (base/allocation_meter.h). Internal to the module. Pure.
+// throws while it runs (base/allocation_meter.h). Pure.
 #pragma once
 
 #include <cstddef>

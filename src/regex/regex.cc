@@ -26,6 +26,7 @@ Result<std::shared_ptr<const Regex>, Error> Regex::Compile(std::string_view patt
   regex->need_ = need;
   regex->group_count_ = syntax.groups;
   regex->shortest_ = syntax.root.traits.preference == Preference::kShortest;
+  regex->refers_ = syntax.root.traits.refers;
   const Re2Source source = WriteForRe2(syntax);
   regex->program_ = Re2Program::Compile(source.text, /*longest=*/!regex->shortest_);
   regex->is_exact_ = source.is_exact && regex->program_ != nullptr;
@@ -58,7 +59,7 @@ bool Search::MayMatch() {
 Result<bool, Error> Search::Matches() {
   if (!MayMatch()) return false;
   if (regex_->is_exact_) return true;
-  if (!regex_->automaton_->root.refers) {
+  if (!regex_->refers_) {
     const std::vector<bool>& starts = scanner().Starts();
     return std::find(starts.begin(), starts.end(), true) != starts.end();
   }

@@ -35,6 +35,7 @@ class Regex {
   ~Regex();
 
   size_t group_count() const { return group_count_; }
+  bool has_back_references() const { return refers_; }
   // Whether RE2 alone finds the matches; and whether it also sets the groups, if they are needed.
   bool is_run_by_re2() const { return is_exact_; }
   bool is_divided_by_re2() const { return is_exact_ && !divides_; }
@@ -45,6 +46,7 @@ class Regex {
   Need need_ = Need::kExistence;
   size_t group_count_ = 0;
   bool shortest_ = false;
+  bool refers_ = false;
   bool is_exact_ = false;  // otherwise `program_` is null, or only rules texts out
   bool divides_ = false;   // RE2's groups will not do
   std::unique_ptr<const Re2Program> program_;

@@ -154,11 +154,6 @@ void Fuzz(const std::string& input) {
 }  // namespace
 }  // namespace steno::sql
 
-// RE2 leaks if the memory limit ends a compilation (docs/plan.md).
-extern "C" const char* __lsan_default_suppressions() {  // NOLINT: the sanitizer's name
-  return "leak:libre2.so";
-}
-
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   steno::sql::Fuzz({reinterpret_cast<const char*>(data), size});
   return 0;

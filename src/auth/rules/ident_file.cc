@@ -39,10 +39,11 @@ Verdict MappingAllows(const IdentMapping& mapping, std::string_view identity, st
                       const RoleFacts* facts) {
   if (!mapping.identity.MatchesName(identity)) return Verdict::kNo;
   if (!Substitutes(mapping)) return mapping.role.MatchesRole(role, facts);
+  const std::optional<std::string> captured = mapping.identity.Capture(identity);
+  if (!captured.has_value()) return Verdict::kNo;
   // The result is a name, even if it reads `all` or begins with a plus sign or a slash.
   std::string name = mapping.role.word().text;
-  name.replace(name.find(kBackReference), kBackReference.size(),
-               mapping.identity.Capture(identity).value_or(""));
+  name.replace(name.find(kBackReference), kBackReference.size(), *captured);
   return name == role ? Verdict::kYes : Verdict::kNo;
 }
 

@@ -11,8 +11,8 @@
 #include "absl/status/statusor.h"
 #include "auth/rules/config_lines.h"
 
-namespace re2 {
-class RE2;
+namespace steno::regex {
+class Regex;
 }
 
 namespace steno::auth {
@@ -40,12 +40,13 @@ class NamePattern {
   bool MatchesName(std::string_view name) const;
   // Also knows `all` and `+role`. `facts` may be null.
   Verdict MatchesRole(std::string_view role, const RoleFacts* facts) const;
-  // Returns the text of the first parentheses, if the name matches. REQUIRES: has_capture().
+  // Returns the text of the first parentheses, if they take part in a match.
+  // REQUIRES: has_capture().
   std::optional<std::string> Capture(std::string_view name) const;
 
  private:
   ConfigWord word_;
-  std::shared_ptr<const re2::RE2> regex_;
+  std::shared_ptr<const regex::Regex> regex_;
 };
 
 // `facts` may be null.

@@ -18,6 +18,7 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/relation_constant.h"
+#include "sql/binder/upgrade/old_patterns.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
@@ -179,17 +180,6 @@ bool IsUntyped(const ast::Expr& e) {
   if (e.kind != ast::ExprKind::kLiteral) return false;
   const ast::Literal::Type type = ast::As<ast::Literal>(e).type;
   return type == ast::Literal::Type::kString || type == ast::Literal::Type::kNull;
-}
-
-// substring(x, $1, $2) and substring(x, '1', '2') take positions. PostgreSQL takes a pattern, but
-// a view stores such literals as they were written, and must keep its meaning.
-bool AreUntypedPositions(const ExprList& args) {
-  if (args.size() != 3 || args[1]->type.id != TypeId::kUnknown ||
-      args[2]->type.id != TypeId::kUnknown)
-    return false;
-  const Datum& length = args[2]->value;
-  return length.is_null() ||
-         length.as_string().find_first_of("0123456789") != std::string_view::npos;
 }
 
 // If newer overloads make a call ambiguous, it means the oldest one, unless there are several.
@@ -503,8 +493,11 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
     ASSIGN_OR_RETURN(ExprPtr rows, PopulatedRows(name, args[0], args[1], e.position));
     return MakeCall("unnest", {std::move(rows)}, e.position);
   }
-  if (name == "substring" && AreUntypedPositions(args)) {
-    ASSIGN_OR_RETURN(args[2], CoerceArgument(context_, std::move(args[2]), TypeId::kInt4));
+  if (name == "substring") {
+    ASSIGN_OR_RETURN(const bool takes_positions, TakesUntypedPositions(context_, args));
+    if (takes_positions) {
+      ASSIGN_OR_RETURN(args[2], CoerceArgument(context_, std::move(args[2]), TypeId::kInt4));
+    }
   }
   // A type's name with one argument is a cast, unless it is also a function, which literals without
   // a type never mean.
@@ -610,6 +603,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   context_.traits.server_topics |= call.function->server_topics;
   RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
+  RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &args));
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
   ASSIGN_OR_RETURN(out, WithSearchRules(context_, std::move(out)));
   if (call.function->set_kernel == nullptr) return out;

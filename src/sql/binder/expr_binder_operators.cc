@@ -12,6 +12,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/whole_rows.h"
+#include "sql/binder/upgrade/old_patterns.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"
@@ -89,6 +90,7 @@ SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op
   }
   RETURN_IF_ERROR(ApplyOutputCasts(context_, op, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
+  RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &args));
   auto out = std::make_shared<Expr>();
   out->kind = kind;
   out->type = Type{call.result};
@@ -448,6 +450,7 @@ SqlResult<ExprPtr> ExprBinder::MakeQuantified(std::string_view op, ExprPtr left,
   }
   sides = {std::move(left), std::move(array)};
   RETURN_IF_ERROR(ApplyRules(rules, &call, &sides));
+  RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &sides));
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kArrayOp;
   out->type = kPredicateType;

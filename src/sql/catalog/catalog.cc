@@ -193,6 +193,10 @@ Task<SqlStatus> Catalog::Load(kv::Txn* txn, CatalogView* view) {
     CO_ASSIGN_OR_RETURN(const ClusterFormat format, co_await ReadNameFormat(txn, name));
     view->ProvideNameFormat(name, format);
   }
+  if (view->needs_format()) {
+    CO_ASSIGN_OR_RETURN(CatalogView::LoadedFormat format, co_await LoadFormat(txn));
+    view->ProvideFormat(std::move(format));
+  }
   if (view->needs_roles()) {
     RolesPtr roles = fresh ? nullptr : CachedRolesUnlessOld();
     const bool cached = roles != nullptr;

@@ -142,6 +142,7 @@ class Catalog {
   Task<SqlResult<CatalogView::Loaded>> ReadLastVersion(DescriptorId id, kv::Timestamp since,
                                                        RolesPtr* last_roles);
   std::unique_ptr<kv::Txn> BeginPresent() const;
+  Task<SqlResult<CatalogView::LoadedFormat>> LoadFormat(kv::Txn* txn) ABSL_LOCKS_EXCLUDED(mu_);
 
   kv::Db* const present_ = nullptr;
   // (database id, schema, name)
@@ -154,6 +155,7 @@ class Catalog {
   std::map<DescriptorId, std::string> schema_names_ ABSL_GUARDED_BY(mu_);
   std::map<DescriptorId, Entry> relations_ ABSL_GUARDED_BY(mu_);
   kv::Timestamp forgotten_at_ ABSL_GUARDED_BY(mu_);
+  kv::Timestamp newest_format_since_ ABSL_GUARDED_BY(mu_);  // empty: not known to have it
   RolesPtr roles_ ABSL_GUARDED_BY(mu_);
   bool roles_old_ ABSL_GUARDED_BY(mu_) = false;  // there may be newer ones
 };

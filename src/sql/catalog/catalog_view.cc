@@ -114,7 +114,7 @@ CatalogView::Loaded CatalogView::WithTime(Loaded loaded) const {
 
 bool CatalogView::has_needs() const {
   return !needed_names_.empty() || !needed_ids_.empty() || need_snapshot_ || need_roles_ ||
-         need_versions_ || !needed_name_formats_.empty() ||
+         need_versions_ || need_format_ || !needed_name_formats_.empty() ||
          std::ranges::any_of(past_, [](const auto& past) { return past.second->has_needs(); });
 }
 
@@ -129,6 +129,17 @@ void CatalogView::BeginAttempt() {
   need_snapshot_ = false;
   need_roles_ = false;
   need_versions_ = false;
+  need_format_ = false;
+}
+
+SqlResult<ClusterFormat> CatalogView::Format() {
+  if (!scope_.loads_format) return kNewestFormat;
+  if (!format_.has_value()) {
+    need_format_ = true;
+    return NeedsLoading();
+  }
+  if (format_->guard.has_value()) name_guards_[format_->guard->key] = format_->guard->version;
+  return format_->format;
 }
 
 const RelationAccess& CatalogSnapshot::AccessOf(DescriptorId relation) const {

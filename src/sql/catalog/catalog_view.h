@@ -46,6 +46,7 @@ struct CatalogScope {
   // The newest format whose functions, types and syntax may be used. While DDL binds what it will
   // store, this is the cluster's format: see binder/stored/new_syntax.h.
   ClusterFormat usable_format = kNewestFormat;
+  bool loads_format = false;  // otherwise CatalogView::Format is the newest one
 };
 
 // In place of a descriptor's id: what the roles may do (roles.h), and who they are.
@@ -206,6 +207,8 @@ class CatalogView {
   // What others than its owner may do with a relation that was found here. For a built-in one,
   // FindRoles must come first.
   const RelationAccess& AccessOf(DescriptorId relation) const;
+  // The cluster format that the transaction sees. If it can still change, the plan depends on it.
+  SqlResult<ClusterFormat> Format();
   // The complete catalog, for constants such as 'a'::regclass; null and a need while not loaded.
   const CatalogSnapshot* Snapshot();
 
@@ -261,6 +264,12 @@ class CatalogView {
   void ProvideNameFormat(const NamedObject& name, ClusterFormat format) {
     name_formats_[name] = format;
   }
+  struct LoadedFormat {
+    ClusterFormat format = kNewestFormat;
+    std::optional<kv::Guard> guard = {};
+  };
+  bool needs_format() const { return need_format_; }
+  void ProvideFormat(LoadedFormat format) { format_ = std::move(format); }
   bool needs_roles() const { return need_roles_; }
   void ProvideRoles(RolesPtr roles, bool cached);
   void ProvideSnapshot(std::shared_ptr<const CatalogSnapshot> snapshot);
@@ -319,6 +328,8 @@ class CatalogView {
   RolesPtr roles_;
   bool roles_cached_ = false;
   bool need_roles_ = false;
+  std::optional<LoadedFormat> format_;
+  bool need_format_ = false;
 };
 
 // The error that stands for "load what the view needs and try again"; never reaches a client.

@@ -18,6 +18,7 @@ namespace steno::sql {
 namespace {
 
 constexpr uint8_t kVirtualColumn = 2;
+constexpr uint8_t kOldPatterns = 4;  // added to the kind of a generated column
 constexpr uint8_t kFilledIndex = 2;  // in place of IndexDescriptor::primary
 
 // The first byte of every descriptor: the version of the format, then the kind.
@@ -67,7 +68,9 @@ void WriteColumn(RecordWriter& w, const ColumnDescriptor& c) {
   w.U8(static_cast<uint8_t>(c.state));
   w.U8(static_cast<uint8_t>(c.identity));
   w.Varint(c.identity_sequence);
-  w.U8(!c.computed ? 0 : c.is_virtual ? kVirtualColumn : 1);
+  const int generated =
+      (c.is_virtual ? kVirtualColumn : 1) + (c.has_old_patterns ? kOldPatterns : 0);
+  w.U8(static_cast<uint8_t>(c.computed ? generated : 0));
   w.Varint(c.domain);
   w.Varint(c.collation);
   w.String(c.collation_version);
@@ -307,7 +310,8 @@ class Reader : public RecordReader {
     c.computed = generated != 0;
     // Stored rows and keys were computed by the text as it is. CHECK reports the difference.
     if (c.computed) c.default_expr = written;
-    c.is_virtual = generated == kVirtualColumn;
+    c.is_virtual = (generated & kVirtualColumn) != 0;
+    c.has_old_patterns = (generated & kOldPatterns) != 0;
     c.domain = Id();
     c.collation = Id();
     c.collation_version = String();

@@ -39,7 +39,7 @@ BANS = (
         r"\bstd::(?:lock_guard|unique_lock|scoped_lock|shared_lock|condition_variable)\b",
         "std::mutex", "absl::Mutex with thread annotations"),
     Ban(r"\bstd::(?:async|future|promise)\b", "std::future", "Task and the Executor (runtime/)"),
-    Ban(r"\bstd::regex\b", "std::regex", "RE2, behind sql/"),
+    Ban(r"\bstd::regex\b", "std::regex", "regex/regex.h"),
     Ban(r"""['"]\\(?:x02|002)""", "the byte that begins a marker", "sql/stored/reference.h",
         within=("src/sql/", "tools/backup/"), tests=False, comments=True,
         allowed=("src/sql/stored/", "src/sql/types/row_codec.cc", "src/sql/types/range/range.cc",

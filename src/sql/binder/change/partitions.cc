@@ -11,6 +11,16 @@
 namespace steno::sql {
 namespace {
 
+// For a key whose stored rows may be in other partitions than it says. No query has the result, so
+// none skips a partition because of it.
+ExprPtr Unprunable(const ExprPtr& key) {
+  auto same = std::make_shared<Expr>();
+  same->kind = ExprKind::kCoalesce;
+  same->type = key->type;
+  same->args = {key};
+  return same;
+}
+
 // The partition key of `parent`, over the rows of `table`, which has columns of the same names.
 SqlResult<ExprList> PartitionKeyOver(const TableDescriptor& parent, const TableDescriptor& table,
                                      CatalogView* view) {
@@ -19,6 +29,7 @@ SqlResult<ExprList> PartitionKeyOver(const TableDescriptor& parent, const TableD
     const ColumnDescriptor& column = parent.columns[static_cast<size_t>(parent.OrdinalOf(id))];
     if (column.hidden) {
       ASSIGN_OR_RETURN(key.emplace_back(), ComputationOf(column, table, view));
+      if (column.has_old_patterns) key.back() = Unprunable(key.back());
     } else {
       key.push_back(MakeColumn(table.OrdinalOf(std::string_view(column.name)), column.type));
     }

@@ -28,6 +28,7 @@ std::string EncodeIndexBuild(const IndexBuild& build) {
     w.U64(static_cast<uint64_t>(n));
   }
   w.String(build.next);
+  if (build.repairs) w.U8(1);
   return w.Take();
 }
 
@@ -36,6 +37,7 @@ std::optional<IndexBuild> DecodeIndexBuild(std::string_view bytes) {
   IndexBuild build;
   uint8_t version = 0;
   uint8_t concurrently = 0;
+  uint8_t repairs = 0;
   uint32_t process_id = 0;
   uint64_t seen_us = 0;
   uint64_t rows_done = 0;
@@ -44,7 +46,8 @@ std::optional<IndexBuild> DecodeIndexBuild(std::string_view bytes) {
   const bool read = in.U8(&version) && version == kIndexBuildVersion && in.U32(&build.database) &&
                     in.U32(&build.table) && in.U32(&build.index) && in.U32(&build.user) &&
                     in.U8(&concurrently) && in.U32(&process_id) && in.U64(&seen_us) &&
-                    in.U64(&rows_done) && in.U64(&rows_total) && in.String(&next) && in.empty();
+                    in.U64(&rows_done) && in.U64(&rows_total) && in.String(&next) &&
+                    (in.empty() || in.U8(&repairs)) && in.empty();
   if (!read) return std::nullopt;
   build.concurrently = concurrently != 0;
   build.process_id = static_cast<int32_t>(process_id);
@@ -52,6 +55,7 @@ std::optional<IndexBuild> DecodeIndexBuild(std::string_view bytes) {
   build.rows_done = static_cast<int64_t>(rows_done);
   build.rows_total = static_cast<int64_t>(rows_total);
   build.next = next;
+  build.repairs = repairs != 0;
   return build;
 }
 

@@ -23,6 +23,8 @@ struct IndexBuild {
   int64_t rows_done = 0;
   int64_t rows_total = 0;  // estimated; 0: not known
   kv::Key next;            // where it goes on; empty: at the first row
+  // The index has entries already, and some may be wrong. Needs cluster format 9.
+  bool repairs = false;
 };
 
 kv::Span IndexBuildKeys();

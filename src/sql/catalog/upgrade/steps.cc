@@ -25,6 +25,7 @@
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/rows/index_build.h"
 #include "sql/catalog/upgrade/old_spellings.h"
+#include "sql/catalog/upgrade/pattern_users.h"
 
 namespace steno::sql {
 namespace {
@@ -132,6 +133,47 @@ Task<kv::KvResult<bool>> GrantCoordinationToAll(kv::Txn* txn, CatalogUpgrade) {
   co_return true;
 }
 
+// The new version shuts out the writers that follow the old rules.
+template <typename Described>
+void PutIfMarked(const Relation& before, Described after, kv::Txn* txn) {
+  if (after == *std::get<std::shared_ptr<const Described>>(before)) return;
+  ++after.version;
+  PutRelation(txn, before, std::make_shared<const Described>(std::move(after)));
+}
+
+void RetireOldPatternsOf(const Relation& relation, const PatternUsers& users, kv::Txn* txn) {
+  if (const TypePtr type = AsType(relation)) {
+    TypeDescriptor domain = *type;
+    MarkPatternChanges(users, &domain);
+    PutIfMarked(relation, std::move(domain), txn);
+  } else if (const TablePtr stored = AsTable(relation)) {
+    TableDescriptor table = *stored;
+    for (const DescriptorId index : MarkPatternChanges(users, &table)) {
+      const IndexBuild build = {.database = table.database_id,
+                                .table = table.id,
+                                .index = index,
+                                .user = table.owner,
+                                .repairs = true};
+      txn->Put(IndexBuildKey(build), EncodeIndexBuild(build));
+    }
+    PutIfMarked(relation, std::move(table), txn);
+  }
+}
+
+Task<kv::KvResult<bool>> RetireOldPatterns(kv::Txn* txn, CatalogUpgrade) {
+  std::vector<Relation> all;
+  std::function<void(kv::KeyView, std::string_view)> visit = [&all](kv::KeyView,
+                                                                    std::string_view bytes) {
+    std::optional<Descriptor> descriptor = DecodeDescriptor(bytes);
+    if (!descriptor.has_value()) return;
+    if (auto relation = RelationOf(*std::move(descriptor))) all.push_back(*std::move(relation));
+  };
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, kv::keys::Descriptors(), std::move(visit)));
+  const PatternUsers users(all);
+  for (const Relation& relation : all) RetireOldPatternsOf(relation, users, txn);
+  co_return true;
+}
+
 struct UpgradeStep {
   Task<kv::KvResult<bool>> (*run)(kv::Txn* txn, CatalogUpgrade upgrade);
   // Every catalog of this format has had the step.
@@ -150,6 +192,7 @@ constexpr UpgradeStep kUpgradeSteps[] = {
     {.run = ScheduleGinBuilds, .leads_to = ClusterFormat::kNinth, .needs = ClusterFormat::kEighth},
     {.run = LogTablesWithRegions, .leads_to = ClusterFormat::kNinth},
     {.run = GrantCoordinationToAll, .leads_to = ClusterFormat::kNinth},
+    {.run = RetireOldPatterns, .leads_to = ClusterFormat::kNinth},
 };
 
 }  // namespace

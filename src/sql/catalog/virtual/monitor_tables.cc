@@ -11,6 +11,7 @@
 #include "sql/catalog/describe/border_names.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/upgrade/pattern_users.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/expr/server_view.h"
 #include "sql/parser/parser.h"
@@ -272,6 +273,11 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
               DatumOfCell(TypeId::kText, names.CreateIndex(id, cells[kHintedTableCell + 1])));
     }
     row.Emit();
+  }
+  if (table.name != "node_problems" || !sees_all) return;
+  for (const auto& [what, remedy] : FindPatternProblems(context.snapshot)) {
+    row.Set("severity", Datum::Int(2));
+    row.Text("problem", what).Text("action", remedy).Emit();
   }
 }
 

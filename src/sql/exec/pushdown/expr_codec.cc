@@ -7,6 +7,7 @@
 
 #include "sql/exec/exec.h"
 #include "sql/expr/function.h"
+#include "sql/expr/functions/pattern_calls.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/vector/vector_types.h"
 
@@ -20,6 +21,9 @@ constexpr std::array kPortableKinds = {
     ExprKind::kIsBool,   ExprKind::kIsDistinct, ExprKind::kCase,     ExprKind::kCaseTest,
     ExprKind::kCoalesce, ExprKind::kNullIf,     ExprKind::kMinMax,   ExprKind::kInList,
     ExprKind::kArrayOp};
+// Without this flag, a function follows the regular expressions of release 0.5, which ignores it.
+// The binder calls no other before that release has left the cluster.
+constexpr unsigned kCurrentPatterns = 4;
 constexpr int kPortableDepthMax = 64;
 // Each request carries the constants.
 constexpr size_t kPortableValueBytesMax = 256 << 10;
@@ -40,7 +44,8 @@ bool IsPortableFunction(const FunctionDef& f) {
   return f.volatility == Volatility::kImmutable && !f.reads_settings && f.kernel != nullptr &&
          is_known && !f.needs_catalog && !f.calls_host && f.server_topics == 0 &&
          std::ranges::all_of(f.params, IsPortable) &&
-         FindBySignature(f.name, f.is_operator, f.params) == &f;
+         (WithCurrentPatterns(&f) != nullptr ||
+          FindBySignature(f.name, f.is_operator, f.params) == &f);
 }
 
 bool IsPortableCast(const Expr& e) {
@@ -131,6 +136,9 @@ ExprPtr DecodeExprAt(ByteReader* in, std::span<const Type> columns, int depth) {
       !DecodeDetailsOf(in, columns, e.get()) || !in->Varint(&args) || !IsPortableNode(*e)) {
     return nullptr;
   }
+  if (const FunctionDef* const twin = WithOldPatterns(e->function)) {
+    if ((flags & kCurrentPatterns) == 0) e->function = twin;
+  }
   e->negated = (flags & 1U) != 0;
   e->flag = (flags & 2U) != 0;
   while (e->args.size() < args) {
@@ -172,7 +180,8 @@ bool DecodeType(ByteReader* in, Type* type) {
 void EncodeExpr(const Expr& e, ByteWriter* out) {
   out->U8(static_cast<uint8_t>(std::ranges::find(kPortableKinds, e.kind) - kPortableKinds.begin()));
   EncodeType(e.type, out);
-  out->U8(static_cast<uint8_t>((e.negated ? 1U : 0U) | (e.flag ? 2U : 0U)));
+  const unsigned patterns = WithOldPatterns(e.function) != nullptr ? kCurrentPatterns : 0U;
+  out->U8(static_cast<uint8_t>((e.negated ? 1U : 0U) | (e.flag ? 2U : 0U) | patterns));
   out->String(e.function == nullptr ? std::string_view() : e.function->name);
   if (e.function != nullptr) {
     out->U8(e.function->is_operator ? 1 : 0);

@@ -14,6 +14,7 @@
 #include "sql/schema/index/entry_sorter.h"
 #include "sql/schema/index/index_expressions.h"
 #include "sql/schema/index/surplus_entries.h"
+#include "sql/schema/index/table_check.h"
 #include "sql/schema/index/vector_build.h"
 #include "sql/schema/own_transaction.h"
 #include "sql/schema/statements.h"
@@ -120,6 +121,7 @@ class Filler {
         unique_in_bulk_(!taken_over) {}
 
   Task<SqlStatus> Run() {
+    if (build_.repairs) co_return co_await Repair();
     CO_RETURN_IF_ERROR(co_await FillAndVerify());
     Step note = [this] { return NoteIfDue(); };
     co_return co_await RemoveSurplusEntries(build_.table, build_.index, std::move(note), &context_);
@@ -129,6 +131,24 @@ class Filler {
   bool lost() const { return lost_; }
 
  private:
+  // As REINDEX does. The entries that are right stay, and keep their keys unique meanwhile.
+  Task<SqlStatus> Repair() {
+    TableDescriptor table;
+    Step read = [&]() -> Task<SqlStatus> {
+      CO_ASSIGN_OR_RETURN(table, co_await ReadIndexedTable(context_.txn, &build_));
+      co_return SqlStatus();
+    };
+    CO_RETURN_IF_ERROR(co_await CommitAtLast(std::move(read), {}, &context_));
+    TableCheck::Options options{.repairs = true, .index = build_.index};
+    options.progress = [this](int64_t) { return Pace(); };
+    for (;;) {
+      TableCheck check(table, options, &context_);
+      const SqlResult<TableCheck::Findings> done = co_await check.Run();
+      if (done.has_value()) co_return SqlStatus();
+      if (done.error().sqlstate != sqlstate::kStatementCompletionUnknown) co_return done.error();
+    }
+  }
+
   Task<SqlStatus> FillAndVerify() {
     SqlStatus filled = co_await Fill();
     if (!filled.has_value() || !unverified_) co_return filled;
@@ -247,6 +267,7 @@ class Filler {
     }
     build_.seen_us = context_.db->Now().wall_us();
     IndexBuild record = build_;
+    record.repairs = known->repairs;
     if (unverified_) {
       record.next.clear();
       record.rows_done = 0;
@@ -477,6 +498,10 @@ Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context)
       CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockIndexedTable(&build, context));
       const auto index = std::ranges::find(table.indexes, build.index, &IndexDescriptor::oid);
       if (index == table.indexes.end()) co_return Gone();
+      CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
+                          co_await ReadRecord(context->txn, &build, kv::LockStrength::kExclusive));
+      // An upgrade was finalized meanwhile. The node that takes up the record completes the index.
+      if (known.has_value() && known->repairs && !build.repairs) co_return SqlStatus();
       index->state = ElementState::kPublic;
       index->filled = false;
       PutTable(std::move(table), context);

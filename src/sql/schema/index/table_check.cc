@@ -14,7 +14,9 @@ namespace steno::sql {
 namespace {
 
 bool UpkeepRunsBeside(bool temporary, const SchemaContext& context) {
-  return context.alone && !temporary && context.txn->buffered_bytes() == 0;
+  // A repair that a node has taken up has no transaction between its steps.
+  return context.txn == nullptr ||
+         (context.alone && !temporary && context.txn->buffered_bytes() == 0);
 }
 
 }  // namespace

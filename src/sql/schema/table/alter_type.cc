@@ -220,6 +220,7 @@ class TypeChange {
     ASSIGN_OR_RETURN(ExprPtr value,
                      BindComputation(*action.expr, Computation::kColumn, before_,
                                      *context_.eval->settings, &column, context_.view));
+    column.has_old_patterns = false;
     column_ids_.push_back(column.id);
     conversions_.push_back({ordinal, std::move(value)});
     return {};

@@ -139,6 +139,7 @@ SqlStatus CopyColumns(const Pattern& pattern, TableDescriptor* table) {
     column.is_virtual = column.computed && from.is_virtual;
     const bool has_default = from.computed ? column.computed : pattern.Includes("defaults");
     if (!has_default) column.default_expr.clear();
+    column.has_old_patterns = false;
     table->columns.push_back(std::move(column));
   }
   return {};

@@ -263,6 +263,7 @@ void SessionState::ChangeFunctionPath(std::string text, bool local) {
 
 CatalogScope SessionState::Scope() const {
   CatalogScope scope;
+  scope.loads_format = true;
   scope.database_id = database_.id;
   scope.database = database_.name;
   scope.search_path = search_path();

@@ -504,11 +504,13 @@ class Evaluator {
       if (b->kind != JsonValue::Kind::kString) return Truth::kUnknown;
       return TruthOf(a.string.starts_with(b->string));
     }
-    const SqlResult<regex::Compiled> compiled =
-        regex::Compile(node.text, RegexFlags(node), a.string);
-    if (!compiled.has_value()) return Truth::kUnknown;  // reading the path has refused it
-    const SqlResult<bool> matches = regex::Matches(**compiled, a.string);
-    return matches.has_value() ? TruthOf(*matches) : Truth::kUnknown;
+    // Unlike the errors of a path, these are not hidden by a filter or by `silent`.
+    SqlResult<RegexSearcher> searcher =
+        RegexSearcher::Of(node.text, RegexFlags(node), a.string, regex::Need::kExistence);
+    if (!searcher.has_value()) AbortStatement(searcher.error());
+    const SqlResult<bool> matches = searcher->Matches();
+    if (!matches.has_value()) AbortStatement(matches.error());
+    return TruthOf(*matches);
   }
 
   const JsonPath& path_;

@@ -311,7 +311,13 @@ class PathParser {
       }
       RETURN_IF_ERROR(Advance());
     }
-    RETURN_IF_ERROR(regex::Compile(node.text, RegexFlags(node), ""));
+    // A path that release 0.5 has stored stays readable, and fails only if it is evaluated.
+    const std::string flags = RegexFlags(node);
+    const auto checked = RegexSearcher::Of(node.text, flags, "", regex::Need::kExistence);
+    if (!checked.has_value() &&
+        !old_regex::Compile(node.text, flags, /*unicode=*/false).has_value()) {
+      return checked.error();
+    }
     return node;
   }
 

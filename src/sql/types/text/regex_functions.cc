@@ -13,11 +13,8 @@
 namespace steno::sql::kernels {
 namespace {
 
-using regex::After;
-using regex::Compile;
-using regex::Compiled;
-using regex::FindFrom;
-using regex::Match;
+using Match = RegexSearcher::Match;
+using regex::Need;
 
 Datum PieceDatum(std::string_view piece) {
   return piece.data() == nullptr ? Datum() : Datum::String(piece);
@@ -49,13 +46,20 @@ void AppendReplacement(std::string_view replacement, const Match& match, std::st
   }
 }
 
+Need NeedOf(std::string_view replacement) {
+  const auto names_group = [](char a, char b) { return a == '\\' && absl::ascii_isdigit(b); };
+  return std::ranges::adjacent_find(replacement, names_group) == replacement.end() ? Need::kExtent
+                                                                                   : Need::kGroups;
+}
+
 bool HasFlag(const Datum& flags, char flag) {
   return flags.as_string().find(flag) != std::string_view::npos;
 }
 
 SqlResult<Datum> Test(const Datum& text, const Datum& pattern, std::string_view flags) {
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), flags, text.as_string()));
-  ASSIGN_OR_RETURN(const bool matches, regex::Matches(*regex, text.as_string()));
+  ASSIGN_OR_RETURN(RegexSearcher searcher, RegexSearcher::Of(pattern.as_string(), flags,
+                                                             text.as_string(), Need::kExistence));
+  ASSIGN_OR_RETURN(const bool matches, searcher.Matches());
   return Datum::Bool(matches);
 }
 
@@ -88,17 +92,23 @@ SqlResult<std::optional<std::string_view>> FindPart(const Datum& text, const Dat
   RETURN_IF_ERROR(CheckParameter(search.number, 1, "n"));
   RETURN_IF_ERROR(CheckParameter(search.group, 0, "subexpr"));
   RETURN_IF_ERROR(RefuseGlobal(search.flags, function));
-  ASSIGN_OR_RETURN(const Compiled regex,
-                   Compile(pattern.as_string(), search.flags.as_string(), text.as_string()));
+  ASSIGN_OR_RETURN(
+      RegexSearcher searcher,
+      RegexSearcher::Of(pattern.as_string(), search.flags.as_string(), text.as_string(),
+                        search.group > 0 ? Need::kGroups : Need::kExtent));
   const std::string_view v = text.as_string();
   ASSIGN_OR_RETURN(size_t from, StartOf(v, search));
-  ASSIGN_OR_RETURN(std::optional<Match> match, FindFrom(*regex, v, from));
+  ASSIGN_OR_RETURN(std::optional<Match> match, searcher.FindFrom(from));
   for (int64_t number = 1; match.has_value() && number < search.number; ++number) {
-    from = After(*match, v);
-    ASSIGN_OR_RETURN(match, FindFrom(*regex, v, from));
+    from = searcher.After(*match);
+    ASSIGN_OR_RETURN(match, searcher.FindFrom(from));
   }
-  const auto group = static_cast<size_t>(search.group);
-  if (!match.has_value() || group >= match->groups.size()) return std::nullopt;
+  if (!match.has_value()) return std::nullopt;
+  // Without parentheses, the whole match counts as the first group.
+  const bool is_whole =
+      search.group == 1 && match->groups.size() == 1 && !old_regex::RulesScope::is_open();
+  const size_t group = is_whole ? 0 : static_cast<size_t>(search.group);
+  if (group >= match->groups.size()) return std::nullopt;
   if (match->groups[group].data() == nullptr) return std::nullopt;
   return match->groups[group];
 }
@@ -120,16 +130,17 @@ SqlResult<Datum> RegexReplace(const Datum& text, const Datum& pattern, const Dat
 
 SqlResult<Datum> RegexReplaceFrom(const Datum& text, const Datum& pattern, const Datum& replacement,
                                   const RegexSearch& search) {
-  ASSIGN_OR_RETURN(const Compiled regex,
-                   Compile(pattern.as_string(), search.flags.as_string(), text.as_string()));
+  ASSIGN_OR_RETURN(RegexSearcher searcher,
+                   RegexSearcher::Of(pattern.as_string(), search.flags.as_string(),
+                                     text.as_string(), NeedOf(replacement.as_string())));
   const std::string_view v = text.as_string();
   std::string out;
   size_t copied = 0;
   ASSIGN_OR_RETURN(size_t from, StartOf(v, search));
   for (int64_t number = 1;; ++number) {
-    ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, v, from));
+    ASSIGN_OR_RETURN(const std::optional<Match> match, searcher.FindFrom(from));
     if (!match.has_value()) break;
-    from = After(*match, v);
+    from = searcher.After(*match);
     if (search.number != 0 && number != search.number) continue;
     out.append(v.substr(copied, match->begin - copied));
     AppendReplacement(replacement.as_string(), *match, &out);
@@ -142,16 +153,17 @@ SqlResult<Datum> RegexReplaceFrom(const Datum& text, const Datum& pattern, const
 
 SqlResult<Datum> RegexCount(const Datum& text, const Datum& pattern, const RegexSearch& search) {
   RETURN_IF_ERROR(RefuseGlobal(search.flags, "regexp_count"));
-  ASSIGN_OR_RETURN(const Compiled regex,
-                   Compile(pattern.as_string(), search.flags.as_string(), text.as_string()));
+  ASSIGN_OR_RETURN(RegexSearcher searcher,
+                   RegexSearcher::Of(pattern.as_string(), search.flags.as_string(),
+                                     text.as_string(), Need::kExtent));
   const std::string_view v = text.as_string();
   ASSIGN_OR_RETURN(size_t from, StartOf(v, search));
   int64_t count = 0;
   for (;;) {
-    ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, v, from));
+    ASSIGN_OR_RETURN(const std::optional<Match> match, searcher.FindFrom(from));
     if (!match.has_value()) break;
     ++count;
-    from = After(*match, v);
+    from = searcher.After(*match);
   }
   return Datum::Int(count);
 }
@@ -180,32 +192,32 @@ SqlResult<Datum> RegexMatch(const Datum& text, const Datum& pattern, const Datum
     return errors::InvalidParameterValue("regexp_match() does not support the \"global\" option")
         .WithHint("Use the regexp_matches function instead.");
   }
-  ASSIGN_OR_RETURN(const Compiled regex,
-                   Compile(pattern.as_string(), flags.as_string(), text.as_string()));
-  ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, text.as_string(), 0));
+  ASSIGN_OR_RETURN(RegexSearcher searcher, RegexSearcher::Of(pattern.as_string(), flags.as_string(),
+                                                             text.as_string(), Need::kGroups));
+  ASSIGN_OR_RETURN(const std::optional<Match> match, searcher.FindFrom(0));
   return match.has_value() ? GroupsDatum(*match) : Datum();
 }
 
 SqlResult<std::vector<Datum>> RegexMatchAll(const Datum& text, const Datum& pattern,
                                             const Datum& flags) {
-  ASSIGN_OR_RETURN(const Compiled regex,
-                   Compile(pattern.as_string(), flags.as_string(), text.as_string()));
-  const std::string_view v = text.as_string();
+  ASSIGN_OR_RETURN(RegexSearcher searcher, RegexSearcher::Of(pattern.as_string(), flags.as_string(),
+                                                             text.as_string(), Need::kGroups));
   std::vector<Datum> rows;
   size_t from = 0;
   for (;;) {
-    ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, v, from));
+    ASSIGN_OR_RETURN(const std::optional<Match> match, searcher.FindFrom(from));
     if (!match.has_value()) break;
     rows.push_back(GroupsDatum(*match));
     if (!HasFlag(flags, 'g')) break;
-    from = After(*match, v);
+    from = searcher.After(*match);
   }
   return rows;
 }
 
 SqlResult<Datum> RegexSubstring(const Datum& text, const Datum& pattern) {
-  ASSIGN_OR_RETURN(const Compiled regex, Compile(pattern.as_string(), "", text.as_string()));
-  ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, text.as_string(), 0));
+  ASSIGN_OR_RETURN(RegexSearcher searcher,
+                   RegexSearcher::Of(pattern.as_string(), "", text.as_string(), Need::kGroups));
+  ASSIGN_OR_RETURN(const std::optional<Match> match, searcher.FindFrom(0));
   if (!match.has_value()) return Datum();
   return PieceDatum(match->groups[match->groups.size() > 1 ? 1 : 0]);
 }
@@ -215,16 +227,16 @@ SqlResult<Datum> RegexSplit(const Datum& text, const Datum& pattern, const Datum
     return errors::InvalidParameterValue(
         "regexp_split_to_array() does not support the \"global\" option");
   }
-  ASSIGN_OR_RETURN(const Compiled regex,
-                   Compile(pattern.as_string(), flags.as_string(), text.as_string()));
+  ASSIGN_OR_RETURN(RegexSearcher searcher, RegexSearcher::Of(pattern.as_string(), flags.as_string(),
+                                                             text.as_string(), Need::kExtent));
   const std::string_view v = text.as_string();
   std::vector<Datum> parts;
   size_t copied = 0;
   size_t from = 0;
   for (;;) {
-    ASSIGN_OR_RETURN(const std::optional<Match> match, FindFrom(*regex, v, from));
+    ASSIGN_OR_RETURN(const std::optional<Match> match, searcher.FindFrom(from));
     if (!match.has_value()) break;
-    from = After(*match, v);
+    from = searcher.After(*match);
     // Empty matches at the ends, or right behind the last match, split nothing.
     if (match->begin == match->end && (match->begin >= v.size() || match->begin == copied))
       continue;

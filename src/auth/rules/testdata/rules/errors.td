@@ -51,7 +51,7 @@ host all all all jwt jwt_issuers=i jwt_audiences=a jwt_jwks_url=https://u:p@i/k
 14 | include is not supported
 15 | unterminated quotes
 16 | empty name
-17 | invalid regular expression "("
+17 | invalid regular expression "(": parentheses () not balanced
 18 | TLS is mandatory, so hostnossl supports only reject
 19 | a client certificate needs the type hostssl
 20 | invalid value for clientcert: "verify-ca"

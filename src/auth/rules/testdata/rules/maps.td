@@ -117,3 +117,27 @@ no
 map ann@corp ann token map=m of=ann
 ----
 yes
+
+# A group takes its longest text, and not the first alternative. One that takes no part maps nothing.
+ident
+m /^(app|app_ro)_ \1
+m /^(x)?@ app\1
+----
+1 | m | /^(app|app_ro)_ | \1
+2 | m | /^(x)?@ | app\1
+
+map app_1 app map=m
+----
+yes
+
+map app_ro_1 app map=m
+----
+no
+
+map app_ro_1 app_ro map=m
+----
+yes
+
+map @ app map=m
+----
+no

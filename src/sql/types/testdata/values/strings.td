@@ -412,7 +412,7 @@ NULL
 '{2}'
 ERROR 2201B: invalid regular expression: invalid backreference number
 '{aa}'
-ERROR 2201B: invalid regular expression: regular expression is too complex
+NULL
 
 call regexp_replace text text text text
 hello  wörld!! | (.)\1 | <\1> | g

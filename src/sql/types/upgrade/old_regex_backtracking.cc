@@ -1,4 +1,4 @@
-#include "sql/types/text/regex_backtracking.h"
+#include "sql/types/upgrade/old_regex_backtracking.h"
 
 // Steps of one search.
 #define BOOST_REGEX_MAX_STATE_COUNT 10'000'000
@@ -10,7 +10,7 @@
 
 #include "sql/types/errors.h"
 
-namespace steno::sql::regex {
+namespace steno::sql::old_regex {
 namespace {
 
 // PostgreSQL's words for what is wrong.
@@ -91,4 +91,4 @@ SqlResult<std::unique_ptr<const BacktrackingRegex>> BacktrackingRegex::Compile(
   }
 }
 
-}  // namespace steno::sql::regex
+}  // namespace steno::sql::old_regex

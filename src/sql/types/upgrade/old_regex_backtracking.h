@@ -1,7 +1,7 @@
 // Regular expressions that look around or refer back, which RE2 cannot do, over Boost.Regex.
 //
 // It tries all ways through a pattern. So that none stalls a node, a search gives up after some ten
-// million steps, and all but these patterns go to RE2 (regex.h).
+// million steps, and all but these patterns go to RE2 (old_regex.h).
 // Internal to the type library.
 #pragma once
 
@@ -12,7 +12,7 @@
 
 #include "sql/types/sql_error.h"
 
-namespace steno::sql::regex {
+namespace steno::sql::old_regex {
 
 class BacktrackingRegex {
  public:
@@ -34,4 +34,4 @@ class BacktrackingRegex {
                                                         size_t from) const = 0;
 };
 
-}  // namespace steno::sql::regex
+}  // namespace steno::sql::old_regex

@@ -6,12 +6,15 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <map>
 #include <memory>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "base/utf8.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/encoding_exceptions.h"
 
 namespace steno::sql {
 namespace {
@@ -119,19 +122,68 @@ class Iconv {
   iconv_t handle_;
 };
 
-struct IconvPair {
-  explicit IconvPair(const char* name) : decoder("UTF-8", name), encoder(name, "UTF-8") {}
-  bool is_open() const { return decoder.is_open() && encoder.is_open(); }
-  Iconv decoder;
-  Iconv encoder;
+// Both directions of one encoding, with its exceptions. Both append all of the text, or nothing and
+// return false.
+class Converter {
+ public:
+  explicit Converter(const TextEncoding& encoding)
+      : decoder_("UTF-8", encoding.iconv_name), encoder_(encoding.iconv_name, "UTF-8") {
+    for (const EncodingException& run : ExceptionsOfEncoding(encoding.name)) {
+      for (uint32_t i = 0; i < run.count; ++i) {
+        std::string bytes;
+        for (uint32_t rest = run.code + i; rest != 0; rest >>= 8)
+          bytes.insert(0, 1, static_cast<char>(rest));
+        std::string character;
+        if (run.character != 0) utf8::Append(run.character + i, &character);
+        if (run.direction != EncodingException::Direction::kWrite) read_[bytes] = character;
+        if (run.direction != EncodingException::Direction::kRead) written_[character] = bytes;
+      }
+    }
+  }
+
+  bool is_open() const { return decoder_.is_open() && encoder_.is_open(); }
+
+  bool DecodeCharacter(std::string_view bytes, std::string* out) {
+    const auto exception = read_.find(bytes);
+    if (exception == read_.end()) return decoder_.Append(bytes, out);
+    out->append(exception->second);
+    return !exception->second.empty();
+  }
+
+  // Between the exceptions iconv gets whole runs, since it joins some characters.
+  bool Encode(std::string_view text, std::string* out) {
+    const size_t start = out->size();
+    bool encoded = true;
+    for (size_t at = 0; encoded && !written_.empty() && at < text.size();) {
+      const std::string_view character = text.substr(at, utf8::CharacterBytes(text[at]));
+      const auto exception = written_.find(character);
+      if (exception == written_.end()) {
+        at += character.size();
+        continue;
+      }
+      encoded = encoder_.Append(text.substr(0, at), out);
+      out->append(exception->second);
+      text.remove_prefix(std::exchange(at, 0) + character.size());
+    }
+    if (encoded && encoder_.Append(text, out)) return true;
+    out->resize(start);
+    return false;
+  }
+
+ private:
+  Iconv decoder_;
+  Iconv encoder_;
+  std::map<std::string, std::string, std::less<>> read_;
+  std::map<std::string, std::string, std::less<>> written_;
 };
 
 // A handle has state, and is slow to open.
-IconvPair& ConvertersOf(const TextEncoding& encoding) {
-  thread_local std::array<std::unique_ptr<IconvPair>, std::size(kTextEncodings)> open;
-  std::unique_ptr<IconvPair>& pair = open[static_cast<size_t>(NumberOfEncoding(encoding))];
-  if (pair == nullptr || !pair->is_open()) pair = std::make_unique<IconvPair>(encoding.iconv_name);
-  return *pair;
+Converter& ConverterOf(const TextEncoding& encoding) {
+  thread_local std::array<std::unique_ptr<Converter>, std::size(kTextEncodings)> open;
+  std::unique_ptr<Converter>& converter = open[static_cast<size_t>(NumberOfEncoding(encoding))];
+  if (converter == nullptr || !converter->is_open())
+    converter = std::make_unique<Converter>(encoding);
+  return *converter;
 }
 
 // REQUIRES: the first byte is not ASCII.
@@ -178,7 +230,7 @@ SqlError NoEquivalent(std::string_view bytes, std::string_view from, std::string
 // been escaped already.
 bool AppendEncodedRun(const TextEncoding& encoding, std::string_view run, std::string* out) {
   const size_t start = out->size();
-  if (!ConvertersOf(encoding).encoder.Append(run, out)) return false;
+  if (!ConverterOf(encoding).Encode(run, out)) return false;
   size_t at = start;
   while (at < out->size() && !IsAsciiByte((*out)[at])) {
     at += EncodedCharacterBytes(encoding.layout, std::string_view(*out).substr(at));
@@ -230,7 +282,7 @@ int NumberOfEncoding(const TextEncoding& encoding) {
 }
 
 SqlStatus CheckConvertible(const TextEncoding& encoding) {
-  if (!encoding.converts() || ConvertersOf(encoding).is_open()) return {};
+  if (!encoding.converts() || ConverterOf(encoding).is_open()) return {};
   return errors::FeatureNotSupported(
       fmt::format("conversion between {} and UTF8 is not supported", encoding.name));
 }
@@ -241,7 +293,7 @@ SqlStatus DecodeSome(const TextEncoding& encoding, std::string_view* bytes, std:
     *bytes = {};
     return {};
   }
-  Iconv& decoder = ConvertersOf(encoding).decoder;
+  Converter& converter = ConverterOf(encoding);
   for (;;) {
     out->append(TakeByteRun(/*ascii=*/true, bytes));
     if (bytes->empty()) return {};
@@ -251,7 +303,7 @@ SqlStatus DecodeSome(const TextEncoding& encoding, std::string_view* bytes, std:
     const size_t start = out->size();
     // A character that became a quote or a backslash would undo the client's escaping.
     // Some tables also read 0x80 as a whole character, and pass on the quote behind it.
-    if (!decoder.Append(character, out) || out->size() == start ||
+    if (!converter.DecodeCharacter(character, out) || out->size() == start ||
         std::ranges::any_of(std::string_view(*out).substr(start), IsAsciiByte)) {
       out->resize(start);
       if (IsAsciiByte(character.back())) return MalformedCharacter(character, encoding);

@@ -10,7 +10,7 @@ namespace steno::regex {
 
 // Whether only single characters are repeated, there are no alternatives, and no parentheses hold
 // both preferences. If two divisions of a text fit, so does the one with the later, or the earlier,
-// of each pair of cuts. So Perl's choice, quantifier by quantifier, is also the best for each group.
+// of each pair of cuts. So Perl's choice, quantifier by quantifier, is the best for each group.
 bool IsFlat(const Syntax& syntax);
 
 // Whether no text has two ways through the pattern, and each repetition sets all its groups.

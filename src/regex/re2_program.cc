@@ -44,7 +44,7 @@ class Re2Writer {
       out_.text += '-';
       WriteCharacter(range.last);
     }
-    // RE2 turns [Aa] into a letter without case, and then merges that wrongly with its alternatives:
+    // RE2 turns [Aa] into a letter without case, and merges that wrongly with its alternatives:
     // a|[Aa] loses A. A surrogate, which no text has, keeps it a class.
     const bool may_be_letter = choices_ > 0 && ranges.size() == 2 &&
                                ranges[0].first == ranges[0].last &&

@@ -84,8 +84,8 @@ struct ColumnDescriptor {
   std::string collation_version;
   // CONSTRAINT name NOT NULL; empty: the default name (not_null_constraints.h).
   std::string not_null_name = {};
-  // Stored rows may have been computed, indexed or partitioned by the regular expressions of release
-  // 0.5, and today's may give other values (upgrade/pattern_users.h).
+  // Stored rows may have been computed, indexed or partitioned by the regular expressions of
+  // release 0.5, and today's may give other values (upgrade/pattern_users.h).
   bool has_old_patterns = false;
 
   // What an index is about that no column holds: an expression, or whether a partial index has the

@@ -1,5 +1,5 @@
 // The definitions whose results may change when regular expressions stop following release 0.5
-// (ADR 37). Pure.
+// (ADR 44). Pure.
 #pragma once
 
 #include <map>

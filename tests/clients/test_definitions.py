@@ -52,21 +52,6 @@ class DefinitionsTest(Psycopg3Test):
                 self.assertEqual([f"WARNING {warning}"] if warning else [], self.notices)
 
     @steno_only
-    def test_warnings_of_names_that_mean_another_object(self) -> None:
-        citext = '"citext" and "public.citext" mean the built-in type, and not this one'
-        for script, warning in {
-                "CREATE DOMAIN citext text": citext,
-                "CREATE TYPE e AS ENUM (); ALTER TYPE e RENAME TO citext": citext,
-                "CREATE DOMAIN ltree text": None,
-                "CREATE VIEW pg_stat_activity AS SELECT 1":
-                'pg_catalog.pg_stat_activity hides "pg_stat_activity" wherever search_path lists pg_catalog',
-        }.items():
-            with self.subTest(script), self.conn.transaction(force_rollback=True):
-                self.notices.clear()
-                self.conn.execute(script)
-                self.assertEqual([f"WARNING {warning}"] if warning else [], self.notices)
-
-    @steno_only
     def test_concurrently_in_a_transaction(self):
         with self.conn.transaction():
             self.conn.execute("CREATE INDEX CONCURRENTLY ON defined (s)")

@@ -115,10 +115,11 @@ class VersionTest(unittest.TestCase):
         self.addCleanup(node().sql, "DROP OWNED BY placer CASCADE; DROP ROLE placer;"
                                     "DROP EXTENSION IF EXISTS pgcrypto")
         where = "SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'pgcrypto'"
-        self.as_role("placer", "CREATE SCHEMA own; CREATE EXTENSION pgcrypto SCHEMA own")
-        self.assertEqual("public", node().sql(where))
+        self.as_role("placer", "CREATE SCHEMA own")
+        with self.assertRaisesRegex(psycopg2.errors.InsufficientPrivilege, "schema public"):
+            self.as_role("placer", "CREATE EXTENSION pgcrypto SCHEMA own")
         node().sql("GRANT CREATE ON SCHEMA public TO placer")
-        self.as_role("placer", "DROP EXTENSION pgcrypto; CREATE EXTENSION pgcrypto SCHEMA own")
+        self.as_role("placer", "CREATE EXTENSION pgcrypto SCHEMA own")
         self.assertEqual("own", node().sql(where))
 
     @unittest.skipIf(VERSION != 15, "every grant in a cluster of version 18 has explicit options")

@@ -87,13 +87,18 @@ class NewTablesTest(unittest.TestCase):
         self.assert_fails(cursor, "0A000", parted + leaf + key, parted + key + leaf)
 
     def test_pg_temp_first_in_the_path_makes_nothing_permanent(self) -> None:
-        cursor = self.connect()
         for path in ("pg_temp, public", "nosuch, pg_temp, public"):
-            cursor.execute(f"SET search_path = {path}")
-            self.assert_fails(cursor, "0A000", "CREATE TABLE by_path ()", "SELECT 1 INTO by_path",
-                              "CREATE SEQUENCE by_path", "CREATE VIEW by_path AS SELECT 1")
-        cursor.execute("CREATE TEMP TABLE by_word (); CREATE TABLE public.by_name ()")
+            for sql in ("CREATE TABLE by_path ()", "SELECT 1 INTO by_path", "CREATE SEQUENCE by_path",
+                        "CREATE VIEW by_path AS SELECT 1"):
+                cursor = self.connect()
+                cursor.execute(f"SET search_path = {path}")
+                cursor.execute(sql)
+                cursor.execute("SELECT relpersistence FROM pg_class WHERE oid = 'by_path'::regclass")
+                self.assertEqual([("t",)], cursor.fetchall(), sql)
+        self.assert_fails(cursor, "0A000", "CREATE MATERIALIZED VIEW other AS SELECT 1")
+        cursor.execute("CREATE TABLE public.by_name ()")
         cursor.execute("SET search_path = public, pg_temp; CREATE TABLE by_path ()")
+        self.assertEqual("by_name|by_path", self.node.sql("SELECT 'by_name'::regclass, 'by_path'::regclass"))
 
     def test_ddl_obeys_restrictions_that_are_newer_than_its_snapshot(self) -> None:
         self.node.sql("CREATE TABLESPACE granted LOCATION ''")

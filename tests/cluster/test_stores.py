@@ -158,9 +158,9 @@ class StoresTest(unittest.TestCase):
 
     def check_has_had_the_steps(self, node: c.Node, database: str = "old") -> None:
         self.assertEqual("9", node.sql("SHOW steno.format"))
-        self.assertEqual("own|own|10|x|$1.00|790|t", sql_in(node, database, """
-            SELECT to_bin(8), to_oct(current_date), to_oct(8), 'x'::circle, '1'::money,
-                   'money'::regtype::oid, 'circle'::regtype = 'public.circle'::regtype"""))
+        self.assertEqual("1000|own|own|10|x|$1.00|790|f", sql_in(node, database, """
+            SELECT to_bin(8), public.to_bin(8), to_oct(current_date), to_oct(8), 'x'::public.circle,
+                   '1'::money, 'money'::regtype::oid, 'circle'::regtype = 'public.circle'::regtype"""))
         for drop in ("DROP TYPE only_named", "DROP SEQUENCE only_called"):
             with self.assertRaisesRegex(c.SqlError, "2BP01"):
                 node.sql(drop)
@@ -178,19 +178,6 @@ class StoresTest(unittest.TestCase):
                              "the GIN index is built")
                 self.assertEqual("5", node.sql(query.format("")))
                 self.assertEqual("", node.sql("CHECK DATABASE"))
-
-    def test_names_keep_their_age_until_they_change(self) -> None:
-        self.unpack_names()
-        self.start()
-        sql_in(self.node, "old", """
-            SET ROLE maker;
-            CREATE FUNCTION to_bin(text) RETURNS text LANGUAGE sql AS $$SELECT 'own'$$;
-            ALTER FUNCTION renamed(bigint) RENAME TO to_oct; ALTER DOMAIN moved RENAME TO point""")
-        self.node.sql("CREATE DATABASE copied TEMPLATE old")
-        for database in ("old", "copied"):
-            self.check_has_had_the_steps(self.node, database)
-            self.assertEqual("10|(1,2)|t", sql_in(self.node, database, """
-                SELECT to_oct(8::bigint), '1,2'::point, obj_description('public.circle'::regtype) IS NULL"""))
 
     def test_the_next_start_finishes_a_migration_that_was_killed(self) -> None:
         def has_migrated() -> bool:

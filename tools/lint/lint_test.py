@@ -130,6 +130,11 @@ class BannedTest(LintTest):
     def banned(self, path, line):
         return [f.split(" ", 1)[1] for f in self.found(banned.check, {path: line + "\n"})]
 
+    def test_only_the_resolver_reads_the_search_path(self):
+        for line in ("session->search_path();", "scope.path.as_listed();", 'host.setting("search_path");'):
+            self.assertEqual(1, len(self.banned("src/sql/binder/a.cc", line)), line)
+            self.assertEqual([], self.banned("src/sql/catalog/names/a.cc", line))
+
     def test_bans(self):
         for line in ("std::cout << 1;", "printf(\"\");", "int a = rand();", "std::random_device d;",
                      "auto t = std::chrono::steady_clock::now();", "gettimeofday(&t, 0);",

@@ -61,20 +61,6 @@ constexpr char kSettingsOfExpressions[] = R"(
             OR name LIKE '%.%' AND split_part(name, '.', 1) NOT IN ('steno', 'pgaudit'))
      ORDER BY setdatabase)";
 
-// The copy's objects are new, however old those in the backup are.
-constexpr char kObjectsWithBuiltInNames[] = R"(
-    SELECT DISTINCT format('roles other than its owner may get a built-in %s instead of %I.%I',
-                           kind, nspname, name)
-      FROM (SELECT 'function', proname, pronamespace, proowner FROM pg_proc
-             WHERE proname IN (SELECT proname FROM pg_proc WHERE oid < 16384)
-                OR proname IN ('json_value', 'json_query', 'json_exists', 'json_array',
-                               'json_scalar', 'json_serialize', 'json_arrayagg', 'json_objectagg')
-            UNION ALL SELECT 'type', typname, typnamespace, typowner FROM pg_type
-             WHERE typelem = 0 AND typname IN (SELECT typname FROM pg_type WHERE oid < 16384)
-           ) o (kind, name, schema_id, owner_id)
-      JOIN pg_namespace n ON n.oid = schema_id JOIN pg_roles r ON r.oid = owner_id
-     WHERE NOT rolsuper ORDER BY 1)";
-
 constexpr char kHasDefaultPrivileges[] =
     "SELECT 1 FROM pg_database WHERE datname = current_database() AND datacl IS NULL";
 
@@ -457,10 +443,8 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
       on_bytes, options));
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
-  for (const char* query : {kSettingsOfDatabase, kObjectsWithBuiltInNames}) {
-    ASSIGN_OR_RETURN(const std::vector<std::string> found, restored.Column(query));
-    remarks.insert(remarks.end(), found.begin(), found.end());
-  }
+  ASSIGN_OR_RETURN(const auto settings, restored.Column(kSettingsOfDatabase));
+  remarks.insert(remarks.end(), settings.begin(), settings.end());
   ASSIGN_OR_RETURN(const int version, ChooseDumpVersion(restored, &remarks));
   const DumpOptions dump{.version = version, .with_tablespaces = !request.ignores_placement};
   ASSIGN_OR_RETURN(const std::string tablespace,

@@ -37,7 +37,7 @@
 #include "runtime/task.h"
 #include "server/cluster/id_repair.h"
 #include "server/services/restored_tablespaces.h"
-#include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/upgrade/name_formats.h"
 
 namespace steno::kv {
 class Exporter;

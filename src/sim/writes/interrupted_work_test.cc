@@ -53,7 +53,7 @@ TEST_F(ShortStall, ACancelledStatementDoesNotRetryItsCommit) {
 TEST_F(ShortStall, ASessionTakesALockAgainWhoseReleaseIsQueued) {
   const int n = Follower();
   EXPECT_EQ(Sql(n, "SELECT count(pg_advisory_lock(i)) FROM generate_series(1, 500) i"), "500");
-  const auto unlocked = Start(n, "SELECT count(pg_advisory_unlock_all())");
+  const auto unlocked = Start(n, "SELECT 1 FROM pg_advisory_unlock_all()");
   EXPECT_EQ(StallFor(31 * kNsPerSecond / 10, unlocked), "1");
   EXPECT_EQ(Sql(n, "SELECT pg_try_advisory_lock(499)"), "t");
   // It has not waited for the releases that were ahead of this one.

@@ -12,6 +12,7 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/object_literal.h"
+#include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/describe/relation_name.h"
@@ -67,27 +68,6 @@ bool ContainsDatetime(TypeId type) {
   return IsDatetime(IsRange(type) ? BoundTypeOf(type) : type);
 }
 
-// A cast to regtype prefers any user's type to a newer built-in one, since it knows no ages.
-// Returns the literal with pg_catalog before it if such a type does not hide the built-in one.
-SqlResult<std::string> QualifyRegTypeLiteral(std::string literal, CatalogView* view) {
-  const std::vector<std::string> parts = SplitRelationName(literal);
-  if (parts.size() != 1) return literal;
-  const TypeId built_in = TypeByName(parts[0]).value_or(TypeId::kInvalid);
-  if (!IsAddedType(built_in)) return literal;
-  const std::string name = parts[0].substr(0, parts[0].find('['));
-  ASSIGN_OR_RETURN(const TypePtr type, view->FindType("", name));
-  const SqlResult<Relation> object =
-      type != nullptr ? SqlResult<Relation>(Relation(type)) : view->FindRelation("", "", name);
-  if (!object.has_value()) {
-    if (IsNeedsLoading(object.error())) return object.error();
-    return literal;
-  }
-  ASSIGN_OR_RETURN(const bool hides,
-                   view->HidesBuiltIn(*object, OwnerOf(*object), FormatThatAdded(built_in)));
-  if (hides) return literal;
-  return "pg_catalog." + parts[0];
-}
-
 // Reads a literal of unknown type.
 SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type target,
                                CastContext cast_context, bool implicit) {
@@ -110,9 +90,10 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
     // Names of objects are looked up when the statement runs.
     constant->type = Type{TypeId::kText};
     constant->flag = true;  // see IsObjectLiteral
-    if (target.id == TypeId::kRegType && context.view != nullptr) {
-      ASSIGN_OR_RETURN(std::string name,
-                       QualifyRegTypeLiteral(std::string(e->value.as_string()), context.view));
+    if (context.mode.in_stored_text && !context.mode.prints() && context.view != nullptr) {
+      ASSIGN_OR_RETURN(
+          std::string name,
+          QualifyStoredLiteral(target.id, std::string(e->value.as_string()), context.view));
       constant->value = Datum::String(std::move(name));
     }
     const std::optional<Cast> cast = FindCast(TypeId::kText, target.id);

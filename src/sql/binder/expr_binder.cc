@@ -292,7 +292,10 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
       const SqlResult<const ScopeColumn*> outside = place.scope->Find(e);
       return outside.has_value() && *outside == *found;
     };
-    const bool is_column = found.has_value() && std::ranges::none_of(context_.places, is_hidden);
+    bool is_column = found.has_value() && std::ranges::none_of(context_.places, is_hidden);
+    if (!found.has_value()) {
+      ASSIGN_OR_RETURN(is_column, HidesParameter(e, found.error()));
+    }
     ASSIGN_OR_RETURN(ExprPtr variable, ChooseVariable(e, is_column));
     if (variable != nullptr) return variable;
   }
@@ -318,16 +321,8 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
   }
   if (!found.has_value() && found.error().sqlstate == sqlstate::kUndefinedColumn &&
       e.names.size() == 2 && context_.names == nullptr && FindTable(e.names[0]) != nullptr) {
-    // t.f is another way to write f(t).
-    ast::ColumnRef row;
-    row.names = {e.names[0]};
-    row.position = e.position;
-    ASSIGN_OR_RETURN(const ExprPtr whole, BindWholeRow(row));
-    const RoutineCallText call{
-        .name = {e.names[1]}, .argument_names = {""}, .position = e.position};
-    const SqlResult<ExprPtr> field = BindRoutine(call, {whole});
-    if (field.has_value() && *field != nullptr) return field;
-    if (!field.has_value() && IsNeedsLoading(field.error())) return field;
+    ASSIGN_OR_RETURN(ExprPtr call, BindCallOnRow(e));
+    if (call != nullptr) return call;
   }
   if (!found.has_value()) return std::move(found).error();
   if (context_.names != nullptr) {
@@ -586,8 +581,11 @@ SqlResult<ExprPtr> ExprBinder::BindCollate(const ast::CollateExpr& e) {
                                     FormatType(operand->type))
         .At(e.position);
   }
-  ASSIGN_OR_RETURN(const FoundCollation found,
-                   WithPosition(FindCollation(e.collation, context_.view), e.position));
+  // Stored text has the collations of users by their ids.
+  const bool is_built_in = e.is_stored && FindCollation(e.collation, nullptr).has_value();
+  ASSIGN_OR_RETURN(
+      const FoundCollation found,
+      WithPosition(FindCollation(e.collation, is_built_in ? nullptr : context_.view), e.position));
   if (context_.names != nullptr && found.oid >= kFirstUserId) {
     context_.names->collations.push_back({&e, found.oid, found.rules});
   }

@@ -96,16 +96,9 @@ struct RoutineCallText {
   bool procedure = false;  // CALL
   int position = 0;
   const ast::FunctionCall* written = nullptr;  // null: in another way than f(..)
-  // Unless kFirst, a built-in function that this format added fits the call. User-defined functions
-  // then count only if they hide it: see CatalogView::HidesBuiltIn.
-  ClusterFormat built_in_since = ClusterFormat::kFirst;
+  bool is_stored = false;                      // see ast::Expr::is_stored
 };
 RoutineCallText TextOfCall(const ast::FunctionCall& e);
-// The schemas that the search path names before pg_catalog.
-std::span<const std::string> SchemasBeforeCatalog(const CatalogScope& scope);
-// Whether a user-defined function matches an unqualified call better than the built-in one does.
-SqlResult<bool> PrefersRoutine(const RoutineCallText& call, const ExprList& args,
-                               CatalogView* view);
 
 class ExprBinder {
  public:
@@ -250,6 +243,9 @@ class ExprBinder {
   SqlResult<ExprPtr> BindGrouping(const ast::FunctionCall& e);
   SqlResult<ExprBinder*> HomeOf(const AggregateCall& call, const Pending& nested, int position);
   SqlResult<ExprPtr> BindFunction(const ast::FunctionCall& e, const std::string& name);
+  SqlResult<ExprPtr> BindBuiltInCall(const ast::FunctionCall& e, const std::string& name,
+                                     ExprList args);
+  SqlResult<ExprPtr> BindCallOnRow(const ast::ColumnRef& e);
   SqlStatus CheckArgumentNames(const ast::FunctionCall& e) const;
   SqlResult<ExprList> PlaceNamed(const ast::FunctionCall& e, const std::string& name,
                                  const ExprList& args) const;
@@ -270,19 +266,15 @@ class ExprBinder {
   SqlResult<ExprPtr> FindVariable(const ast::Names& names, int position);
   SqlResult<ExprPtr> FindArgument(int number, int position);
   SqlResult<ExprPtr> ChooseVariable(const ast::ColumnRef& e, bool is_column);
-  // bind_routine.cc; null: users have made no function of that name
+  SqlResult<bool> HidesParameter(const ast::ColumnRef& e, const SqlError& not_a_column);
+  // bind_routine.cc; null: the call means a built-in function, or none
   SqlResult<ExprPtr> BindRoutine(const RoutineCallText& call, const ExprList& args);
-  SqlResult<ExprPtr> ChooseFunction(const ast::FunctionCall& e, const std::string& name,
-                                    ExprList args);
   SqlResult<ExprPtr> BindRoutineCall(const ast::FunctionCall& e);
-  // Whether a user-defined function has the name and takes so many arguments.
-  SqlResult<bool> NamesRoutine(const ast::FunctionCall& e,
-                               ClusterFormat built_in_since = ClusterFormat::kFirst);
-  // Whether the call can only mean an aggregate that users made.
+  // Whether the call is bound as an aggregate that users made, unless its arguments say otherwise.
   SqlResult<bool> NamesOwnAggregate(const ast::FunctionCall& e);
   // A built-in aggregate, or else one that users made. For that one the plan only collects the
   // arguments, and *fold gets the call that computes it, with a null as its last argument.
-  // Those of SQL/JSON add their clauses to *arguments.
+  // Those of SQL/JSON add their clauses to *arguments. Returns no aggregate for a plain function.
   SqlResult<ResolvedAggregate> ChooseAggregate(const ast::FunctionCall& e, ExprList* arguments,
                                                int direct, std::shared_ptr<Expr>* fold);
   // What stands for the aggregate whose result the plan has in the column.

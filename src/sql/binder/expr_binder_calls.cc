@@ -13,12 +13,14 @@
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/sort_direction.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/routine/call_resolver.h"
 #include "sql/binder/routine/routine_access.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/relation_constant.h"
 #include "sql/binder/upgrade/old_patterns.h"
+#include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/expr_printer.h"
@@ -27,7 +29,6 @@
 #include "sql/expr/functions/derived_functions.h"
 #include "sql/expr/missing_functions.h"
 #include "sql/parser/parser.h"
-#include "sql/types/added_types.h"
 #include "sql/types/coercion.h"
 
 namespace steno::sql {
@@ -182,19 +183,6 @@ bool IsUntyped(const ast::Expr& e) {
   return type == ast::Literal::Type::kString || type == ast::Literal::Type::kNull;
 }
 
-// If newer overloads make a call ambiguous, it means the oldest one, unless there are several.
-SqlResult<ResolvedCall> ResolvePreferringOld(const std::string& name, const ExprList& args) {
-  SqlResult<ResolvedCall> call = ResolveFunction(name, TypesOf(args));
-  if (call.has_value() || call.error().sqlstate != sqlstate::kAmbiguousFunction) return call;
-  std::vector<const FunctionDef*> old;
-  const ClusterFormat oldest = OldestFormatOf(FindFunctions(name));
-  for (const FunctionDef* function : FindFunctions(name)) {
-    if (function->added_in == oldest) old.push_back(function);
-  }
-  if (old.size() != 1 || old[0]->params.size() != args.size()) return call;
-  return ResolveFunction(name, old[0]->params);
-}
-
 // Programs do without such a function after 42501, which PostgreSQL would give to this role.
 SqlStatus CheckMayCallMissing(const std::string& name, CatalogView* view) {
   const MissingCallers callers = CallersOfMissing(name);
@@ -209,20 +197,6 @@ SqlStatus CheckMayCallMissing(const std::string& name, CatalogView* view) {
   if (callers == MissingCallers::kReplicators && role != nullptr && role->replicates) return {};
   if (is_monitor || roles->IsSuperuser(user)) return {};
   return errors::InsufficientPrivilege("permission denied for function " + name);
-}
-
-bool HasAddedOverload(const std::string& name) {
-  return std::ranges::any_of(FindFunctions(name), [](const FunctionDef* function) {
-    return function->added_in > ClusterFormat::kFirst;
-  });
-}
-
-// For a call that names a type, as RoutineCallText::built_in_since. A conversion of a string does
-// not count, because a function that takes the string is the better match.
-ClusterFormat FormatOfCast(TypeId from, TypeId to) {
-  const bool competes = from == TypeId::kUnknown ||
-                        (!IsStringType(from) && CanCoerce(from, to, CastContext::kExplicit));
-  return competes ? FormatThatAdded(to) : ClusterFormat::kFirst;
 }
 
 }  // namespace
@@ -284,31 +258,38 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   RETURN_IF_ERROR(CheckArgumentNames(e));
   if (e.over != nullptr) return BindWindowCall(e, name);
   if (IsWindowFunction(name) && !e.within_group) {
+    ASSIGN_OR_RETURN(ExprPtr routine, BindRoutineCall(e));
+    if (routine != nullptr) return routine;
     return errors::Make(sqlstate::kWrongObjectType,
                         "window function " + name + " requires an OVER clause")
         .At(e.position);
   }
-  if (!FindAggregates(name).empty()) {
-    const ClusterFormat added_in = OldestFormatOf(FindAggregates(name));
-    bool is_hidden = added_in > ClusterFormat::kFirst && e.name.size() == 1;
-    if (is_hidden) {
-      const bool competes = std::ranges::any_of(
-          FindAggregates(name),
-          [&e](const AggregateDef* one) { return one->params.size() == e.args.size(); });
-      ASSIGN_OR_RETURN(is_hidden, NamesRoutine(e, competes ? added_in : ClusterFormat::kFirst));
-    }
-    return is_hidden ? BindFunction(e, name) : BindAggregate(e, name);
-  }
-  ASSIGN_OR_RETURN(ExprPtr call, BindFunction(e, name));
-  if (name == "pg_collation_for") return WithDeclaredCollation(context_, std::move(call));
-  if (name != "pg_typeof" || e.args.size() != 1) return call;
-  if (IsUntyped(*e.args[0].value)) {
-    return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));
-  }
-  return DomainOf(std::move(call), *e.args[0].value);
+  return FindAggregates(name).empty() ? BindFunction(e, name) : BindAggregate(e, name);
 }
 
-// All functions are in pg_catalog.
+// t.f is another way to write f(t). Returns null if no function of that name takes the row.
+SqlResult<ExprPtr> ExprBinder::BindCallOnRow(const ast::ColumnRef& e) {
+  auto row = std::make_unique<ast::ColumnRef>();
+  row->names = {e.names[0]};
+  row->star = true;
+  row->position = e.position;
+  ast::FunctionCall call;
+  call.name = {e.names[1]};
+  call.args.emplace_back().value = std::move(row);
+  call.position = e.position;
+  call.is_stored = e.is_stored;
+  // The log must not point to these nodes.
+  const Unnoted unnoted(&context_);
+  // It is never a cast, so that t.name does not turn a row into a string.
+  const bool names_type = TypeByName(e.names[1]).has_value();
+  SqlResult<ExprPtr> bound = names_type ? BindRoutineCall(call) : BindCall(call);
+  if (bound.has_value() || IsNeedsLoading(bound.error())) return bound;
+  const std::string& state = bound.error().sqlstate;
+  const bool is_found =
+      state == sqlstate::kGroupingError || state == sqlstate::kInsufficientPrivilege;
+  return is_found ? bound : SqlResult<ExprPtr>(ExprPtr());
+}
+
 SqlError ExprBinder::NoneInSchema(const ast::FunctionCall& e) {
   if (e.name[0] != "public" && e.name[0] != "information_schema") {
     if (context_.view == nullptr) return errors::UndefinedSchema(e.name[0]).At(e.position);
@@ -328,8 +309,7 @@ SqlError ExprBinder::NoneInSchema(const ast::FunctionCall& e) {
 SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const std::string& name) {
   // Inside its arguments no other aggregate may stand.
   Options inner_options = options_;
-  inner_options.allow_aggregates = false;
-  inner_options.allow_sets = false;
+  inner_options.allow_aggregates = inner_options.allow_sets = false;
   inner_options.windows = Options::Windows::kInAggregate;
   const size_t system_rows_before = context_.reads.system_rows.size();
   Pending nested = pending_->ForAggregateArguments();
@@ -358,6 +338,7 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   ASSIGN_OR_RETURN(const ResolvedAggregate resolved, WithUserCasts(context_, [&] {
                      return ChooseAggregate(e, &args, e.within_group ? direct : -1, &fold);
                    }));
+  if (resolved.aggregate == nullptr) return BindFunction(e, name);
   RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, resolved.aggregate->oid));
   if (resolved.aggregate->hypothetical) RETURN_IF_ERROR(UnifyPairs(context_, &args));
   PendingAggregate pending;
@@ -391,10 +372,8 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   if (const auto* known = FindCall(waiting, call)) return AggregateValue(known->column, fold);
   pending.column =
       context_.columns.Add({.name = TextOf(name, call, e.star), .table = {}, .type = call.type});
-  ExprPtr out = AggregateValue(pending.column, fold);
-  waiting.aggregates.push_back(std::move(pending));
   waiting.subqueries.merge(nested.subqueries);
-  return out;
+  return AggregateValue(waiting.aggregates.emplace_back(std::move(pending)).column, fold);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindGrouping(const ast::FunctionCall& e) {
@@ -481,6 +460,17 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
     ASSIGN_OR_RETURN(ExprPtr bound, Bind(*arg.value));
     if (!IsPlaceOfResult(*bound)) args.push_back(std::move(bound));
   }
+  // The functions of steno and cron are registered with their schema, and come before any other.
+  const bool is_settled = name != e.name.back() && ResolveFunction(name, TypesOf(args)).has_value();
+  return WithUserCasts(context_, [&]() -> SqlResult<ExprPtr> {
+    if (is_settled) return BindBuiltInCall(e, name, args);
+    ASSIGN_OR_RETURN(ExprPtr routine, BindRoutine(TextOfCall(e), args));
+    return routine != nullptr ? routine : BindBuiltInCall(e, name, args);
+  });
+}
+
+SqlResult<ExprPtr> ExprBinder::BindBuiltInCall(const ast::FunctionCall& e, const std::string& name,
+                                               ExprList args) {
   if (args.size() == 2 && (name == "jsonb_populate_record" || name == "json_populate_record")) {
     const TypeId document = name.starts_with("jsonb") ? TypeId::kJsonb : TypeId::kJson;
     if (args[1]->type.id == TypeId::kUnknown) {
@@ -499,83 +489,30 @@ SqlResult<ExprPtr> ExprBinder::BindFunction(const ast::FunctionCall& e, const st
       ASSIGN_OR_RETURN(args[2], CoerceArgument(context_, std::move(args[2]), TypeId::kInt4));
     }
   }
-  // A type's name with one argument is a cast, unless it is also a function, which literals without
-  // a type never mean.
-  const std::optional<TypeId> type = args.size() != 1 ? std::nullopt
-                                     : name == "char" ? TypeId::kChar
-                                                      : TypeByName(name);
-  const bool untyped = type.has_value() && args[0]->type.id == TypeId::kUnknown;
-  const auto is_unary = [](const FunctionDef* function) { return function->params.size() == 1; };
-  if (type.has_value() && (untyped || std::ranges::none_of(FindFunctions(name), is_unary))) {
-    if (IsAddedType(*type) && e.name.size() == 1) {
-      RoutineCallText call = TextOfCall(e);
-      call.built_in_since = FormatOfCast(args[0]->type.id, *type);
-      SqlResult<ExprPtr> routine = BindRoutine(call, args);
-      if (routine.has_value() ? *routine != nullptr : IsNeedsLoading(routine.error()))
-        return routine;
-    }
+  if (const std::optional<TypeId> type = TypeOfCastCall(name, args)) {
     ASSIGN_OR_RETURN(ExprPtr cast,
                      ExplicitCast(context_, std::move(args[0]), Type{*type}, e.position));
     const bool call = context_.mode.prints() && cast->kind == ExprKind::kCast && !cast->implicit &&
                       CastsByFunction(*cast);
     return call ? CastCalled(name, *cast) : cast;
   }
-  return WithUserCasts(context_, [&] { return ChooseFunction(e, name, args); });
-}
-
-// Chooses among the built-in and the user-defined functions of that name.
-SqlResult<ExprPtr> ExprBinder::ChooseFunction(const ast::FunctionCall& e, const std::string& name,
-                                              ExprList args) {
-  const auto builtins = FindFunctions(name);
-  const bool builtin = !builtins.empty();
-  // Null if no user-defined function fits, and a built-in one may.
-  const auto bind_routine = [&](ClusterFormat built_in_since) -> SqlResult<ExprPtr> {
-    RoutineCallText call = TextOfCall(e);
-    call.built_in_since = built_in_since;
-    SqlResult<ExprPtr> routine = BindRoutine(call, args);
-    const bool others =
-        builtin && !routine.has_value() && routine.error().sqlstate == sqlstate::kUndefinedFunction;
-    return others ? ExprPtr() : routine;
-  };
-  ClusterFormat added_in = ClusterFormat::kFirst;
-  bool prefers_routine = !builtin || builtins[0]->of_extension;
-  if (e.name.size() == 1 && HasAddedOverload(name)) {
-    const SqlResult<ExprList> placed = PlaceNamed(e, name, args);
-    const SqlResult<ResolvedCall> call =
-        placed.has_value() ? ResolvePreferringOld(name, *placed) : placed.error();
-    if (call.has_value()) added_in = call->function->added_in;
-    prefers_routine = prefers_routine || !call.has_value();
-  }
-  if (added_in > ClusterFormat::kFirst) {
-    ASSIGN_OR_RETURN(ExprPtr hiding, bind_routine(added_in));
-    if (hiding != nullptr) return hiding;
-    prefers_routine = false;
-  }
-  if (!prefers_routine) {
-    ASSIGN_OR_RETURN(prefers_routine, PrefersRoutine(TextOfCall(e), args, context_.view));
-  }
-  if (prefers_routine) {
-    ASSIGN_OR_RETURN(ExprPtr routine, bind_routine(ClusterFormat::kFirst));
-    if (routine != nullptr) return routine;
-  }
-  SqlResult<ExprPtr> made = [&]() -> SqlResult<ExprPtr> {
-    ASSIGN_OR_RETURN(ExprList placed, PlaceNamed(e, name, args));
-    return MakeCall(name, std::move(placed), e.position);
-  }();
-  if (!made.has_value() && builtin && made.error().sqlstate == sqlstate::kUndefinedFunction) {
-    // Users may have made another one of the name.
-    const SqlResult<ExprPtr> routine = BindRoutine(TextOfCall(e), args);
-    if (routine.has_value() && *routine != nullptr) return routine;
-    if (!routine.has_value() && IsNeedsLoading(routine.error())) return routine;
-  }
-  ASSIGN_OR_RETURN(ExprPtr call, std::move(made));
+  ASSIGN_OR_RETURN(ExprList placed, PlaceNamed(e, name, args));
+  ASSIGN_OR_RETURN(ExprPtr call, MakeCall(name, std::move(placed), e.position));
   // EXTRACT(year FROM d) and its like come from the parser under their full names.
   const bool has_syntax = e.name.size() == 2 && e.name[0] != kBuiltInSchema && !e.args.empty();
-  return has_syntax ? InSqlSyntax(std::move(call)) : call;
+  if (has_syntax) call = InSqlSyntax(std::move(call));
+  if (name == "pg_collation_for") return WithDeclaredCollation(context_, std::move(call));
+  if (name != "pg_typeof" || e.args.size() != 1) return call;
+  if (IsUntyped(*e.args[0].value)) {
+    return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));
+  }
+  return DomainOf(std::move(call), *e.args[0].value);
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, int position) {
-  SqlResult<ResolvedCall> resolved = ResolvePreferringOld(name, args);
+  SqlResult<ResolvedCall> resolved = context_.mode.in_stored_text
+                                         ? ResolveStoredCall(name, TypesOf(args))
+                                         : ResolveFunction(name, TypesOf(args));
   if (!resolved.has_value()) RETURN_IF_ERROR(CheckMayCallMissing(name, context_.view));
   // PostgreSQL gives no position where a polymorphic type stays open.
   if (!resolved.has_value() && resolved.error().sqlstate == sqlstate::kDatatypeMismatch) {

@@ -6,7 +6,7 @@
 #include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/catalog.h"
-#include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/upgrade/name_formats.h"
 
 namespace steno::sql {
 namespace {

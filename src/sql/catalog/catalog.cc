@@ -11,9 +11,9 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/key_names.h"
 #include "sql/catalog/objects/definitions.h"
-#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/replication/leading_entries.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/upgrade/name_formats.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

@@ -10,8 +10,7 @@
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/objects/domain_arrays.h"
-#include "sql/catalog/objects/name_formats.h"
-#include "sql/catalog/search_path.h"
+#include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -38,16 +37,6 @@ SqlResult<Relation> FindReadableRelation(DescriptorId id, CatalogView* view) {
   ASSIGN_OR_RETURN(Relation found, view->FindRelation(id));
   if (IsQueryable(found)) return found;
   return errors::UndefinedTable(std::to_string(id));
-}
-
-// 42501 unless the user has USAGE on pg_catalog or information_schema.
-SqlStatus CheckMayLookInto(DescriptorId system_schema, CatalogView* view) {
-  const CatalogScope& scope = view->scope();
-  if (scope.user == kRootRoleId) return {};
-  const Roles* const roles = view->FindRoles(scope.user);
-  if (roles == nullptr) return NeedsLoading();
-  return CheckMayUseBuiltin(*roles, scope.database_id, scope.user,
-                            BuiltinSchemaObject(system_schema));
 }
 
 }  // namespace
@@ -218,16 +207,9 @@ SqlResult<bool> CatalogView::MaySee(const Relation& relation) {
          may_use(schema_is_gone ? *past->last_roles : *roles, past->last_schema);
 }
 
-SqlResult<bool> CatalogView::HidesBuiltIn(const Relation& object, DescriptorId owner,
-                                          ClusterFormat added_in, DescriptorId overload) {
-  if (owner == scope_.user || owner == kRootRoleId) return true;
-  if (PrecedesBuiltIns(SchemaName(SchemaOf(object)), scope_.search_path)) return true;
-  const Roles* const roles = FindRoles(owner);
-  if (roles == nullptr) return NeedsLoading();
-  if (roles->IsSuperuser(owner)) return true;
-  NamedObject name = NamedObjectOf(object, overload);
+SqlResult<ClusterFormat> CatalogView::FindNameFormat(NamedObject name) {
   const auto known = name_formats_.find(name);
-  if (known != name_formats_.end()) return known->second < added_in;
+  if (known != name_formats_.end()) return known->second;
   needed_name_formats_.insert(std::move(name));
   return NeedsLoading();
 }
@@ -303,62 +285,45 @@ SqlResult<Relation> CatalogView::FindRelation(std::string_view database, std::st
     std::from_chars(name.data(), name.data() + name.size(), id);
     return FindReadableRelation(id, this);
   }
-  // Another name for the built-in schema steno, which no user's schema can have.
-  if (schema == "pg_steno") {
-    const std::optional<Relation> builtin = FindStenoRelation(name);
-    if (!builtin.has_value()) return errors::UndefinedTable(Dotted(schema, name));
-    return *builtin;
-  }
-  if (schema == kStenoSchema && FindStenoRelation(name).has_value()) {
-    // Users may have a schema of that name, whose tables come first.
-    const Loaded* const own = Look(schema, name);
-    if (own == nullptr) return NeedsLoading();
-    if (!own->relation.has_value()) return *FindStenoRelation(name);
-  }
-  if (schema == kPgCatalog) RETURN_IF_ERROR(CheckMayLookInto(kPgCatalogId, this));
-  if (schema == kInformationSchema) {
-    RETURN_IF_ERROR(CheckMayLookInto(kInformationSchemaId, this));
-    const VirtualTable* found = FindVirtualTable(kInformationSchemaId, name);
-    if (found != nullptr) return Relation(DescriptorOf(*found));
-    return errors::UndefinedTable(Dotted(schema, name));
-  }
-  if (schema.empty() || schema == kPgCatalog) {
-    const VirtualTable* found = FindVirtualTable(kPgCatalogId, name);
-    if (found != nullptr) return Relation(DescriptorOf(*found));
-    if (!schema.empty()) return errors::UndefinedTable(Dotted(schema, name));
-  }
-  for (const std::string& candidate :
-       SchemasToSearch(schema, scope_.search_path, NameKind::kRelation)) {
-    if (schema.empty() && candidate == kInformationSchema) {
-      const VirtualTable* found = FindVirtualTable(kInformationSchemaId, name);
-      if (found == nullptr) continue;
-      const SqlStatus allowed = CheckMayLookInto(kInformationSchemaId, this);
-      if (allowed.has_value()) return Relation(DescriptorOf(*found));
-      if (IsNeedsLoading(allowed.error())) return allowed.error();
-      continue;
-    }
-    const Loaded* found = Look(candidate, name);
-    if (found == nullptr) return NeedsLoading();
-    if (found->is_index) {
-      return errors::Make(sqlstate::kWrongObjectType,
-                          "cannot open relation \"" + std::string(name) + "\"")
-          .WithDetail("This operation is not supported for indexes.");
-    }
-    const bool relation = found->relation.has_value() && IsQueryable(*found->relation);
-    // A relation may take the name of a type that is skipped.
-    if (!relation && found->relation.has_value()) RETURN_IF_ERROR(Use(*found));
-    if (!relation) continue;
-    ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
-    if (visible) return Use(*found);
-    // The search path leaves out what is closed.
-    if (!schema.empty()) {
-      return errors::InsufficientPrivilege("permission denied for schema " + std::string(schema));
-    }
-  }
-  return errors::UndefinedTable(Dotted(schema, name));
+  ASSIGN_OR_RETURN(SchemaEntry found, Resolver(this).Find(NameKind::kRelation, schema, name));
+  if (!found.exists()) return errors::UndefinedTable(Dotted(schema, name));
+  if (found.object.has_value() && IsQueryable(*found.object)) return *std::move(found.object);
+  return errors::Make(sqlstate::kWrongObjectType,
+                      "cannot open relation \"" + std::string(name) + "\"")
+      .WithDetail(std::string("This operation is not supported for ") +
+                  (found.object.has_value() ? "composite types." : "indexes."));
 }
 
-const CatalogView::Loaded* CatalogView::Look(std::string_view schema, std::string_view name) {
+SqlResult<SchemaEntry> CatalogView::Look(std::string_view schema, std::string_view key) {
+  using enum SchemaEntry::State;
+  const Loaded* const found = FindLoaded(schema, key);
+  if (found == nullptr) return NeedsLoading();
+  if (found->is_index)
+    return SchemaEntry{.state = kStored, .entry = {.kind = NamespaceEntry::Kind::kIndex}};
+  if (!found->relation.has_value())
+    return SchemaEntry{.state = found->schema_missing ? kNoSchema : kMissing};
+  ASSIGN_OR_RETURN(const bool is_open, MaySee(*found->relation));
+  if (!is_open) return SchemaEntry{.state = kClosed};
+  // Also if the resolver skips it, since an object of another kind may take its name.
+  ASSIGN_OR_RETURN(Relation object, Use(*found));
+  return SchemaEntry::Of(std::move(object));
+}
+
+SqlResult<bool> CatalogView::MayUseBuiltInSchema(DescriptorId schema) {
+  if (scope_.user == kRootRoleId) return true;
+  const Roles* const roles = FindRoles(scope_.user);
+  if (roles == nullptr) return NeedsLoading();
+  return CheckMayUseBuiltin(*roles, scope_.database_id, scope_.user, BuiltinSchemaObject(schema))
+      .has_value();
+}
+
+SqlResult<std::string> CatalogView::ExtensionSchema(std::string_view extension) {
+  const CatalogSnapshot* const catalog = Snapshot();
+  if (catalog == nullptr) return NeedsLoading();
+  return SchemaOfCreatedExtension(*catalog, scope_.database_id, extension);
+}
+
+const CatalogView::Loaded* CatalogView::FindLoaded(std::string_view schema, std::string_view name) {
   RelationName key{schema, name};
   const auto it = by_name_.find(key);
   if (it == by_name_.end()) {
@@ -370,63 +335,24 @@ const CatalogView::Loaded* CatalogView::Look(std::string_view schema, std::strin
   return &it->second;
 }
 
-template <typename Ptr>
-SqlResult<Ptr> CatalogView::FindFirst(std::string_view schema, std::string_view key) {
-  for (const std::string& candidate :
-       SchemasToSearch(schema, scope_.search_path, NameKind::kRelation)) {
-    if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
-    const Loaded* found = Look(candidate, key);
-    if (found == nullptr) return NeedsLoading();
-    if (found->schema_missing && !schema.empty()) return errors::UndefinedSchema(schema);
-    if (!found->relation.has_value()) continue;
-    if (!std::holds_alternative<Ptr>(*found->relation)) continue;
-    ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
-    if (!visible && schema.empty()) continue;
-    if (!visible) return errors::InsufficientPrivilege("permission denied for schema " + candidate);
-    ASSIGN_OR_RETURN(const Relation object, Use(*found));
-    return std::get<Ptr>(object);
-  }
-  return Ptr();
-}
-
-SqlResult<CollationPtr> CatalogView::FindCollation(std::string_view schema, std::string_view name) {
-  return FindFirst<CollationPtr>(schema, CollationKey(name));
-}
-
 SqlResult<TypePtr> CatalogView::FindType(std::string_view schema, std::string_view name) {
   if (schema == kByIdSchema) {
     DescriptorId id = 0;
     std::from_chars(name.data(), name.data() + name.size(), id);
     return FindType(id);
   }
-  ASSIGN_OR_RETURN(TypePtr own, FindFirst<TypePtr>(schema, name));
-  if (own != nullptr) return own;
-  // These come last, so that they hide no type that a user created under release 0.3.
-  const bool is_standard = schema.empty()
-                               ? std::ranges::count(scope_.search_path, kInformationSchema) > 0
-                               : schema == kInformationSchema;
-  return is_standard ? BuiltinDomain(name) : TypePtr();
+  ASSIGN_OR_RETURN(const SchemaEntry found, Resolver(this).Find(NameKind::kType, schema, name));
+  if (found.state == SchemaEntry::State::kNoSchema) return errors::UndefinedSchema(schema);
+  return found.object.has_value() && !found.is_array ? AsType(*found.object) : TypePtr();
 }
 
 template <typename Ptr>
 SqlResult<std::vector<Ptr>> CatalogView::FindEvery(std::string_view schema, std::string_view key) {
+  ASSIGN_OR_RETURN(const std::vector<SchemaEntry> all,
+                   Resolver(this).Candidates(NameKind::kRoutine, schema, key));
   std::vector<Ptr> out;
-  bool missing = false;
-  for (const std::string& candidate :
-       SchemasToSearch(schema, scope_.search_path, NameKind::kRoutine)) {
-    if (candidate == kPgCatalog || candidate == kInformationSchema) continue;
-    const Loaded* found = Look(candidate, key);
-    missing = missing || found == nullptr;
-    if (found == nullptr || !found->relation.has_value()) continue;
-    ASSIGN_OR_RETURN(const bool visible, MaySee(*found->relation));
-    if (!visible && schema.empty()) continue;
-    if (!visible) {
-      return errors::InsufficientPrivilege("permission denied for schema " + std::string(schema));
-    }
-    ASSIGN_OR_RETURN(const Relation relation, Use(*found));
-    out.push_back(std::get<Ptr>(relation));
-  }
-  if (missing) return NeedsLoading();
+  out.reserve(all.size());
+  for (const SchemaEntry& one : all) out.push_back(std::get<Ptr>(*one.object));
   return out;
 }
 

@@ -19,6 +19,7 @@
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/descriptor.h"
+#include "sql/catalog/names/resolver.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -33,8 +34,7 @@ inline constexpr DescriptorId kNoRole = UINT32_MAX;
 struct CatalogScope {
   DescriptorId database_id = kDefaultDatabaseId;
   std::string database = kDefaultDatabase;
-  // search_path with "$user" resolved, without the implicit pg_catalog.
-  std::vector<std::string> search_path = {"public"};
+  SearchPath path{std::vector<std::string>{"public"}};
   // The role whose privileges count.
   DescriptorId user = kNoRole;
   bool row_security = true;      // the setting: off refuses what policies would change
@@ -82,7 +82,7 @@ struct CommentedObject {
     kTrigger = 5,
     kLargeObject = 6,       // of a database
     kEventTrigger = 16,     // of a database
-    kNameFormat = 64,       // not a comment: see objects/name_formats.h
+    kNameFormat = 64,       // not a comment: see upgrade/name_formats.h
     kExtensionSchema = 65,  // nor this: see objects/extensions.h
   };
   DescriptorId object = 0;
@@ -91,7 +91,7 @@ struct CommentedObject {
   friend auto operator<=>(const CommentedObject&, const CommentedObject&) = default;
 };
 
-// A relation, a type or an overload, whose name has an age (objects/name_formats.h).
+// A relation, a type or an overload, whose name has an age (upgrade/name_formats.h).
 struct NamedObject {
   DescriptorId id = 0;
   DescriptorId overload = 0;
@@ -146,7 +146,7 @@ void ForEachRelationList(Snapshot& catalog, const Visit& visit) {
             catalog.sequences, catalog.tables, catalog.views);
 }
 
-class CatalogView {
+class CatalogView final : public NameSource {
  public:
   explicit CatalogView(CatalogScope scope) : scope_(std::move(scope)) {}
 
@@ -164,8 +164,14 @@ class CatalogView {
     const DescriptorId outer_;
   };
 
-  // The relation that `name` stands for; an empty schema means the search path (pg_catalog first).
-  // Errors: 42P01, 3F000 (schema), 0A000 (another database), or NeedsLoading().
+  // For Resolver. What is found becomes a dependency, and what is missing a guard.
+  const SearchPath& path() const override { return scope_.path; }
+  SqlResult<SchemaEntry> Look(std::string_view schema, std::string_view key) override;
+  SqlResult<bool> MayUseBuiltInSchema(DescriptorId schema) override;
+  SqlResult<std::string> ExtensionSchema(std::string_view extension) override;
+
+  // The relation that `name` stands for; an empty schema means the search path.
+  // Errors: 42P01, 42809, 42501, 0A000 (another database), or NeedsLoading().
   SqlResult<Relation> FindRelation(std::string_view database, std::string_view schema,
                                    std::string_view name);
   // The same for who takes tables alone: 42809 for all else.
@@ -177,10 +183,8 @@ class CatalogView {
   SqlResult<TablePtr> FindPrunable(DescriptorId id);
   // By id, for stored queries.
   SqlResult<Relation> FindRelation(DescriptorId id);
-  // The type that users made under the name; null: there is none.
+  // The type that the name means, if it has a descriptor; else null. 3F000.
   SqlResult<TypePtr> FindType(std::string_view schema, std::string_view name);
-  // The user-defined collation of that name; null: there is none.
-  SqlResult<CollationPtr> FindCollation(std::string_view schema, std::string_view name);
   // The functions that users made under the name, in the order of the search path.
   SqlResult<std::vector<RoutinePtr>> FindRoutines(std::string_view schema, std::string_view name);
   // The same for operators and the other definitions.
@@ -193,12 +197,8 @@ class CatalogView {
   SqlResult<TypePtr> FindType(DescriptorId id);
   // The same, as far as it is known already.
   TypePtr KnownType(DescriptorId id) const;
-  // Whether an object of `owner` takes precedence over a built-in one of its name that the format
-  // `added_in` added. It does if it had the name before that format, or if its owner cannot gain
-  // by capturing the user's statements: the user itself, or a superuser. For functions,
-  // `overload` is the OID of the one that is meant.
-  SqlResult<bool> HidesBuiltIn(const Relation& object, DescriptorId owner, ClusterFormat added_in,
-                               DescriptorId overload = 0);
+  // The cluster's format at the time when an object got its name. Only for binder/upgrade.
+  SqlResult<ClusterFormat> FindNameFormat(NamedObject name);
   // The name of the schema, as far as a relation was found in it under its name; else "".
   std::string SchemaName(DescriptorId id) const;
   // Returns the roles; null and a need while not loaded. The plan then depends on what `user` may
@@ -259,7 +259,6 @@ class CatalogView {
   bool needs_snapshot() const { return need_snapshot_; }
   void Provide(RelationName name, Loaded loaded);
   void Provide(DescriptorId id, Loaded loaded);
-  // The cluster's format at the time when an object got its name.
   const std::set<NamedObject>& needed_name_formats() const { return needed_name_formats_; }
   void ProvideNameFormat(const NamedObject& name, ClusterFormat format) {
     name_formats_[name] = format;
@@ -287,10 +286,6 @@ class CatalogView {
   void UseRolesVersion(DescriptorId id, kv::Timestamp version);
   // Whether the user may look for names in the schema that it was found in. Needs roles.
   SqlResult<bool> MaySee(const Relation& relation);
-  // The first visible object of that kind in the schema, or else in the search path; may be null.
-  template <typename Ptr>
-  SqlResult<Ptr> FindFirst(std::string_view schema, std::string_view key);
-  // All of them, for the kinds that are overloaded across schemas.
   template <typename Ptr>
   SqlResult<std::vector<Ptr>> FindEvery(std::string_view schema, std::string_view key);
   // Returns null if no object of that kind has the id.
@@ -299,7 +294,7 @@ class CatalogView {
   template <typename Ptr>
   std::vector<Ptr> AllLoaded() const;
   // What the name stands for in one schema; null and a need while not loaded.
-  const Loaded* Look(std::string_view schema, std::string_view name);
+  const Loaded* FindLoaded(std::string_view schema, std::string_view name);
 
   CatalogView* ViewAt(kv::Timestamp at);
   // Marks a table as one of the past, if this view is.

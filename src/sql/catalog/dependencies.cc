@@ -18,8 +18,8 @@
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/objects/event_triggers.h"
-#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/references.h"
+#include "sql/catalog/upgrade/name_formats.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {

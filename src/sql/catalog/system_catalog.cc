@@ -9,16 +9,15 @@
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/describe/definition_names.h"
-#include "sql/catalog/describe/name_lookup.h"
 #include "sql/catalog/describe/object_identity.h"
 #include "sql/catalog/describe/relation_facts.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/names/snapshot_names.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/domain_arrays.h"
-#include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/snapshot/snapshot_index.h"
@@ -46,7 +45,7 @@ class SnapshotCatalog final : public SystemCatalog {
         session_(*session),
         make_texts_(texts),
         index_(SnapshotIndex::Of(*snapshot, database_id_)),
-        lookup_(snapshot, index_.get(), session, this) {}
+        lookup_(snapshot, index_.get(), session) {}
 
   const std::vector<EnumLabel>* LabelsOf(TypeId type) const override {
     const auto it = index_->types.find(static_cast<uint32_t>(type));
@@ -64,8 +63,7 @@ class SnapshotCatalog final : public SystemCatalog {
     const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(type)));
     if (it == index_->types.end())
       return definitions().OwnCollationName(static_cast<uint32_t>(type)).value_or("");
-    std::string name = QuoteIdentifier(it->second.type->name);
-    return IsTypeVisible(it->first) ? name : QuoteIdentifier(it->second.schema) + "." + name;
+    return lookup_.Show(NameKind::kType, it->second.schema, it->second.type->name);
   }
 
   std::optional<std::string> NameOf(TypeId reg_type, uint32_t oid) const override {
@@ -73,8 +71,7 @@ class SnapshotCatalog final : public SystemCatalog {
       case TypeId::kRegClass: {
         const auto it = index_->relations.find(oid);
         if (it == index_->relations.end()) return NameOfStenoRelation(oid);
-        std::string name = QuoteIdentifier(it->second.name);
-        return IsVisible(oid) ? name : QuoteIdentifier(it->second.schema) + "." + name;
+        return lookup_.Show(NameKind::kRelation, it->second.schema, it->second.name);
       }
       case TypeId::kRegNamespace: {
         const std::string name = SchemaName(snapshot_, oid);
@@ -128,13 +125,8 @@ class SnapshotCatalog final : public SystemCatalog {
 
   bool IsVisible(uint32_t relation_oid) const override {
     const auto it = index_->relations.find(relation_oid);
-    if (it == index_->relations.end()) {
-      // Composite types have one, too.
-      const auto type = index_->types.find(relation_oid);
-      return type != index_->types.end() && type->second.type->composite &&
-             IsTypeVisible(static_cast<uint32_t>(type->second.type->type_id()));
-    }
-    return lookup_.FindRelation({it->second.name}) == relation_oid;
+    return it != index_->relations.end() &&
+           lookup_.IsVisible(NameKind::kRelation, it->second.schema, it->second.name);
   }
 
   bool IsDefinitionVisible(uint32_t oid) const override {
@@ -142,31 +134,32 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   ExtensionPlace PlaceOfExtension(std::string_view extension) const override {
-    return FindExtensionPlace(snapshot_, database_id_, extension, session_.search_path());
+    return lookup_.PlaceOfExtension(extension);
   }
 
   bool IsTypeVisible(uint32_t type_oid) const override {
     if (IsExtensionType(TypeId{type_oid}))
       return PlaceOfExtension(ExtensionOfType(TypeId{type_oid})).visible;
     if (const DescriptorId relation = RelationOfRowType(type_oid)) {
-      // Statements do not look past an index or a sequence of that name.
       const auto it = index_->relations.find(relation);
-      return it != index_->relations.end() && IsVisible(relation) &&
-             lookup_.FindType({it->second.name}, /*array=*/false) == RowTypeOid(relation);
+      return it != index_->relations.end() &&
+             lookup_.IsVisible(NameKind::kType, it->second.schema, it->second.name);
     }
     // An array type is where its elements are.
     const auto it = index_->types.find(static_cast<uint32_t>(EnumOf(TypeId{type_oid})));
-    if (it == index_->types.end()) return !IsOwnType(TypeId{type_oid});
-    const TypeDescriptor& type = *it->second.type;
-    return TypeId{lookup_.FindType({type.name}, /*array=*/false)} == type.type_id();
+    if (it == index_->types.end())
+      return !IsOwnType(TypeId{type_oid}) && !IsHiddenBuiltIn(TypeId{type_oid});
+    return lookup_.IsVisible(NameKind::kType, it->second.schema, it->second.type->name);
   }
 
   std::optional<std::string> IndexDefinition(uint32_t index_oid, int column,
                                              bool pretty) const override {
     const auto it = index_->indexes.find(index_oid);
     if (it == index_->indexes.end()) return std::nullopt;
-    return Shown(IndexDefinitionOf(snapshot_, *it->second.first, *it->second.second, column, pretty,
-                                   ExtensionPrefix("vector", *this)));
+    const auto& [table, index] = it->second;
+    return Shown(IndexDefinitionOf(snapshot_, *table, *index, column, pretty,
+                                   ExtensionPrefix("vector", *this),
+                                   pretty && IsVisible(table->id)));
   }
 
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,
@@ -421,16 +414,27 @@ class SnapshotCatalog final : public SystemCatalog {
     return facts_.get();
   }
 
-  bool SchemaExists(std::string_view name) const override {
-    const bool system = name == "pg_catalog" || name == "information_schema";
-    return system || std::any_of(snapshot_.schemas.begin(), snapshot_.schemas.end(),
-                                 [&](const SchemaDescriptor& s) {
-                                   return s.name == name && s.database_id == database_id_;
-                                 });
+  std::vector<std::string> CurrentSchemas(bool with_implicit) const override {
+    return lookup_.UsableSchemas(with_implicit);
   }
 
  private:
-  DefinitionNames definitions() const { return {&snapshot_, database_id_, session_.search_path()}; }
+  DefinitionNames definitions() const { return {&snapshot_, database_id_, &lookup_}; }
+
+  // Whether a user's type or table has taken the name of a type of pg_catalog.
+  bool IsHiddenBuiltIn(TypeId type) const {
+    const TypeInfo* const info = FindType(IsTrueArray(type) ? ElementOf(type) : type);
+    if (info == nullptr || IsExtensionType(type)) return false;
+    // format_type() asks for each column, and few databases have such a name.
+    const auto [has_rival, is_new] = types_with_rivals_.try_emplace(type, false);
+    if (is_new) {
+      has_rival->second = std::ranges::any_of(index_->schemas, [&](const auto& schema) {
+        return index_->names.contains({schema.second, std::string(info->name)});
+      });
+    }
+    return has_rival->second &&
+           lookup_.Find(NameKind::kType, "", info->name)->state == SchemaEntry::State::kStored;
+  }
 
   std::string QueryText(const StoredQuery& query, const std::vector<std::string>& columns,
                         bool pretty) const {
@@ -498,9 +502,11 @@ class SnapshotCatalog final : public SystemCatalog {
     if (all == nullptr) return std::nullopt;
     const std::string name = QuoteIdentifier(RoutineName(*all));
     std::string shown = signature ? *RoutineText(oid, RoutinePart::kSignature) : name;
-    const auto inputs = signature ? std::optional(DeclaredInputs(*all->Find(oid))) : std::nullopt;
-    const uint32_t first = lookup_.FindRoutine({std::string(RoutineName(*all))}, inputs);
-    if (all->Find(first) != nullptr) return shown;
+    const auto is_found = [&](const SnapshotNames::Inputs& inputs) {
+      return all->Find(*lookup_.FindRoutine({std::string(RoutineName(*all))}, inputs)) != nullptr;
+    };
+    if (is_found(DeclaredInputs(*all->Find(oid))) && (signature || is_found(std::nullopt)))
+      return shown;
     return QuoteIdentifier(SchemaName(snapshot_, all->schema_id)) + "." + shown;
   }
 
@@ -527,9 +533,7 @@ class SnapshotCatalog final : public SystemCatalog {
     if (index_->types.contains(StoredDomainOf(id))) return OwnTypeName(TypeId{id}) + "[]";
     const auto found = index_->relations.find(id);
     if (found == index_->relations.end()) return "record";
-    const std::string name = QuoteIdentifier(found->second.name);
-    return IsTypeVisible(RowTypeOid(id)) ? name
-                                         : QuoteIdentifier(found->second.schema) + "." + name;
+    return lookup_.Show(NameKind::kType, found->second.schema, found->second.name);
   }
 
   std::optional<std::string> DomainCheckOrNotNull(uint32_t oid, bool pretty) const {
@@ -556,7 +560,11 @@ class SnapshotCatalog final : public SystemCatalog {
     if (const auto oid = static_cast<uint32_t>(id); IsBuiltinDomain(oid)) return RowTypeName(oid);
     if (!IsOwnType(id)) {
       if (FindType(id) == nullptr) return std::nullopt;
-      return QualifiedType(id, *this);
+      const std::string name = QualifiedType(id, *this);
+      if (!IsHiddenBuiltIn(id)) return name;
+      // The grammar's own words, such as integer, always mean the built-in type.
+      const SqlResult<ast::TypeName> read = ParseTypeName(name);
+      return read.has_value() && read->names.size() == 1 ? "pg_catalog." + name : name;
     }
     const std::string name = OwnTypeName(EnumOf(id));
     if (name.empty() || FindType(id) == nullptr) return std::nullopt;
@@ -569,8 +577,9 @@ class SnapshotCatalog final : public SystemCatalog {
   const QueryTextsMaker make_texts_;
   mutable std::unique_ptr<QueryTexts> texts_;  // made when a view is looked at
   mutable std::unique_ptr<RelationFacts> facts_;
+  mutable std::map<TypeId, bool> types_with_rivals_;  // see IsHiddenBuiltIn
   const std::shared_ptr<const SnapshotIndex> index_;
-  const NameLookup lookup_;
+  const SnapshotNames lookup_;
 };
 
 }  // namespace

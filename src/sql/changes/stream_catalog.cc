@@ -43,7 +43,7 @@ std::optional<Relation> FindInSnapshot(const CatalogSnapshot& snapshot, Descript
 SqlResult<ExprPtr> BindInSnapshot(const std::shared_ptr<const CatalogSnapshot>& snapshot,
                                   DescriptorId database,
                                   const std::function<SqlResult<ExprPtr>(CatalogView*)>& bind) {
-  CatalogView view({.database_id = database, .search_path = {}, .user = kRootRoleId});
+  CatalogView view({.database_id = database, .path = {}, .user = kRootRoleId});
   for (;;) {
     view.BeginAttempt();
     SqlResult<ExprPtr> bound = bind(&view);
@@ -273,7 +273,7 @@ std::string StreamCatalog::QuotedTypeName(TypeId type,
                                           const std::vector<std::string>& search_path) const {
   const auto [schema, name] = UserTypeName(type);
   if (name.empty()) return name;
-  const bool visible = std::ranges::count(search_path, schema) > 0;
+  const bool visible = SearchPath(search_path).Has(schema);
   return (visible ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name);
 }
 

@@ -308,7 +308,7 @@ class Wal2json final : public OutputPlugin {
       return internal ? std::string(GetType(stored.id).name) : FormatType(stored);
     }
     if (internal) return (array ? "_" : "") + name;
-    const bool visible = std::ranges::count(options_.search_path, schema) > 0;
+    const bool visible = SearchPath(options_.search_path).Has(schema);
     if (visible && !array) return name;
     return catalog.QuotedTypeName(element, options_.search_path) + (array ? "[]" : "");
   }

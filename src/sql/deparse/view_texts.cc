@@ -5,8 +5,8 @@
 
 #include "sql/binder/change/view_target.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/query_log.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"

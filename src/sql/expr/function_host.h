@@ -29,7 +29,7 @@ class FunctionHost {
   // The names that the roles have now, for display only. 42704 if the role has been dropped.
   virtual SqlResult<std::string> current_user() const = 0;
   virtual SqlResult<std::string> session_user() const = 0;
-  // The schemas of search_path that exist, in order, without the implicit pg_catalog.
+  // The schemas that the setting lists, with "$user" replaced. Only for sql/catalog/names.
   virtual std::vector<std::string> search_path() const = 0;
   virtual int32_t process_id() const = 0;
   virtual int64_t transaction_time() const = 0;  // now()
@@ -161,8 +161,8 @@ class SystemCatalog : public RegNames {
   // pg_get_serial_sequence: 42P01, 42703; nullopt where the column has none.
   virtual SqlResult<std::optional<std::string>> SerialSequence(std::string_view table,
                                                                std::string_view column) const = 0;
-  // The names of schemas that exist among `names`.
-  virtual bool SchemaExists(std::string_view name) const = 0;
+  // The schemas of the search path that exist, and that the role may use.
+  virtual std::vector<std::string> CurrentSchemas(bool with_implicit) const = 0;
   // Names are quoted. All but `kind` is empty for an object that does not exist.
   struct ObjectIdentity {
     std::string kind = {};

@@ -40,7 +40,7 @@ class NoCatalog final : public SystemCatalog {
                                                        std::string_view) const override {
     return std::optional<std::string>();
   }
-  bool SchemaExists(std::string_view) const override { return false; }
+  std::vector<std::string> CurrentSchemas(bool) const override { return {}; }
 };
 
 // Defaults of columns and arguments of EXECUTE are computed where the catalog is not at hand.

@@ -45,25 +45,15 @@ Datum CurrentUser(CallFrame& f) {
 Datum SessionUser(CallFrame& f) {
   return RoleNameOrError(f, f.context.session->session_user());
 }
-// The search path without the schemas on which the user lacks USAGE.
-std::vector<std::string> UsablePath(const CallFrame& f) {
-  std::vector<std::string> path = f.context.session->search_path();
-  if (f.context.catalog == nullptr) return path;
-  std::erase_if(path, [&](const std::string& schema) {
-    const auto usable =
-        f.context.catalog->HasPrivilege({.kind = 'n', .object = schema, .privileges = "USAGE"});
-    return usable.has_value() && !usable->value_or(true);
-  });
-  return path;
-}
 Datum CurrentSchema(CallFrame& f) {
-  const std::vector<std::string> path = UsablePath(f);
+  if (f.context.catalog == nullptr) return f.Fail(f.NotSupportedHere());
+  const std::vector<std::string> path = f.context.catalog->CurrentSchemas(/*with_implicit=*/false);
   return path.empty() ? Datum::Null() : Datum::String(path[0]);
 }
 Datum CurrentSchemas(CallFrame& f) {
+  if (f.context.catalog == nullptr) return f.Fail(f.NotSupportedHere());
   std::vector<Datum> names;
-  if (f.arg(0).as_bool()) names.push_back(Datum::String("pg_catalog"));
-  for (const std::string& name : UsablePath(f)) {
+  for (const std::string& name : f.context.catalog->CurrentSchemas(f.arg(0).as_bool())) {
     names.push_back(Datum::String(name));
   }
   return Datum::FromArray(ArrayValue::Of(kName, std::move(names)));
@@ -298,7 +288,12 @@ Datum FormatTypeFunction(CallFrame& f) {
   if (FindType(TypeId{oid}) == nullptr && f.context.catalog != nullptr) {
     return Datum::String(f.context.catalog->NameOf(kRegType, oid).value_or("???"));
   }
-  if (!IsOwnType(TypeId{oid})) return Datum::String(name);
+  if (!IsOwnType(TypeId{oid})) {
+    const bool is_hidden =
+        f.context.catalog != nullptr && !f.context.catalog->IsTypeVisible(oid) &&
+        f.context.catalog->NameOf(kRegType, oid).value_or("").starts_with("pg_catalog.");
+    return Datum::String(is_hidden ? "pg_catalog." + name : name);
+  }
   const OwnTypes* types = f.context.catalog;
   if (types == nullptr) types = f.context.settings->own_types;
   if (types == nullptr) return Datum::String("???");

@@ -198,11 +198,11 @@ ResolvedCall Bind(const FunctionDef* def, std::vector<TypeId> params,
   return call;
 }
 
-using Resolver = OverloadResult (*)(std::span<const TypeId>,
-                                    std::span<const std::span<const TypeId>>);
+using ResolveAmong = OverloadResult (*)(std::span<const TypeId>,
+                                        std::span<const std::span<const TypeId>>);
 
 SqlResult<ResolvedCall> Resolve(std::span<const FunctionDef* const> defs,
-                                std::span<const TypeId> arguments, Resolver resolver,
+                                std::span<const TypeId> arguments, ResolveAmong resolver,
                                 SqlError not_found, SqlError ambiguous, SqlError undecided) {
   std::vector<std::vector<TypeId>> params;
   std::vector<const FunctionDef*> fitting;

@@ -49,7 +49,7 @@ struct Expr {
 
   const ExprKind kind;
   int position = 0;
-  // It is read from the catalog, so no later operator or cast may replace a built-in one.
+  // It is read from the catalog, so it is bound by the rules of sql/binder/upgrade.
   bool is_stored = false;
 };
 
@@ -86,6 +86,7 @@ struct TypeName {
   std::vector<int> array_bounds;
   std::string interval_fields;  // "day to second" after interval, else empty
   int position = 0;
+  bool is_stored = false;  // see Expr::is_stored
 };
 
 // A constant. kInteger and kNumeric keep their text, with a leading '-' folded in: what does not

@@ -249,7 +249,7 @@ SqlStatus StatementParser::Handlers(Statement* out) {
   // SQLSTATE and SQLERRM are variables of the handlers.
   OpenScope("");
   for (const char* name : {"sqlstate", "sqlerrm"}) {
-    const int variable = AddVariable({.name = name, .type = "text"});
+    const int variable = AddVariable({.name = name, .type = "pg_catalog.text"});
     AddName(name, variable);
     out->variables.push_back(variable);
   }

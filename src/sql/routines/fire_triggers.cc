@@ -4,7 +4,7 @@
 
 #include "base/scoped_value.h"
 #include "kv/api/keys.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/describe/routine_text.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/event_triggers.h"

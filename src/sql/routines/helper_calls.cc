@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
 #include "sql/types/values.h"

@@ -10,7 +10,7 @@
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"

@@ -329,8 +329,7 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
 
 // Whether the name stands for a temporary table, which the session's transaction alone knows.
 Task<SqlResult<bool>> IsTemporaryTable(const ast::QualifiedName* name, SchemaContext* context) {
-  const std::vector<std::string>& path = context->scope.search_path;
-  const bool possible = std::find(path.begin(), path.end(), kTemporarySchema) != path.end() &&
+  const bool possible = context->scope.path.has_temporary() &&
                         (name->schema.empty() || name->schema == kTemporarySchema);
   if (!possible) co_return false;
   auto entry = co_await Catalog::FindEntry(context->txn, kTemporarySchemaId, name->name,

@@ -246,6 +246,7 @@ DdlRow Creates(std::string tag, DdlRow::Handler handler, const ast::QualifiedNam
 
 // For kinds that can be temporary: by the keyword, or by the schema in their name.
 DdlRow MayBeTemporary(DdlRow row, bool keyword) {
+  row.may_be_temporary = true;
   DdlTarget& target = row.targets[0];
   if (keyword) target.name.schema = kTemporarySchema;
   if (target.name.schema == kTemporarySchema) target.lookup = Lookup::kNewTemporary;
@@ -254,8 +255,15 @@ DdlRow MayBeTemporary(DdlRow row, bool keyword) {
 
 DdlRow Alters(std::string tag, DdlRow::Handler handler, const ast::QualifiedName& name,
               Lookup lookup, TableLocking locking = kLast) {
-  return {std::move(tag), handler, Needs(need::OnRelation{name}), locking,
-          kDdl,           kKeeps,  Named(name, lookup),           FiresOn(name)};
+  const NameKind kind = lookup == Lookup::kType ? NameKind::kType : NameKind::kRelation;
+  return {std::move(tag),
+          handler,
+          Needs(need::OnRelation{name, 0, kind}),
+          locking,
+          kDdl,
+          kKeeps,
+          Named(name, lookup),
+          FiresOn(name)};
 }
 
 // DROP, RENAME, SET SCHEMA, OWNER TO and COMMENT: see object_address.h.
@@ -291,7 +299,9 @@ DdlRow Row(const ast::CreateTableAsStatement& s) {
   const std::string tag = s.materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
   DdlRow row = Creates(tag, Run<CreateTableAs>, s.name);
   if (s.select_into) row.events.tag = "SELECT INTO";
-  return MayBeTemporary(std::move(row), s.persistence == ast::Persistence::kTemporary);
+  row = MayBeTemporary(std::move(row), s.persistence == ast::Persistence::kTemporary);
+  row.may_be_temporary = !s.materialized_view;
+  return row;
 }
 
 DdlRow Row(const ast::CreateViewStatement& s) {

@@ -71,6 +71,7 @@ struct DdlRow {
   DdlRoles roles;
   std::vector<DdlTarget> targets;  // empty without a named object, as in DROP OWNED
   DdlEvents events;
+  bool may_be_temporary = false;  // it creates a kind of object that pg_temp can have
 };
 
 // REQUIRES: IsSchemaStatement. The row points into `statement`.

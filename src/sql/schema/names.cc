@@ -9,18 +9,17 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
-#include "sql/catalog/search_path.h"
+#include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/steno_tables.h"
-#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/write/open_writers.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/event/ddl_effects.h"
+#include "sql/schema/name_reader.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/row_types.h"
 #include "sql/schema/table_locking.h"
-#include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/string_types.h"
@@ -61,6 +60,22 @@ Task<SqlResult<std::optional<FoundEntry>>> FindTableById(std::string name, Schem
   co_return found;
 }
 
+SqlError CannotChangeBuiltIn(const ast::QualifiedName& name, const SchemaEntry& found) {
+  if (found.entry.kind == NamespaceEntry::Kind::kType) {
+    return errors::Make(sqlstate::kWrongObjectType,
+                        fmt::format("\"{}\" is built in", NameInKey(name.name)))
+        .WithHint("If you have an object of that name, write its schema.");
+  }
+  if (name.schema != kStenoSchema) {
+    return errors::InsufficientPrivilege(
+        fmt::format("permission denied: \"{}\" is a system catalog", name.name));
+  }
+  SqlError error = errors::InsufficientPrivilege(
+      fmt::format("permission denied: \"{}.{}\" is kept by the server", name.schema, name.name));
+  if (name.name != KeysTable()->name) return error;
+  return std::move(error).WithHint("DELETE FROM steno.kv removes keys, as their history tells.");
+}
+
 }  // namespace
 
 std::string Dotted(const ast::QualifiedName& name) {
@@ -83,71 +98,51 @@ Task<SqlResult<DescriptorId>> SchemaToCreateIn(ast::QualifiedName name, SchemaCo
         fmt::format("permission denied to create temporary tables in database \"{}\"",
                     context->scope.database));
   }
-  std::vector<std::string> candidates = context->scope.search_path;
-  std::erase(candidates, kTemporarySchema);
-  if (!name.schema.empty()) candidates = {name.schema};
-  for (const std::string& schema : candidates) {
-    if (schema == kTemporarySchema) {
-      co_return errors::FeatureNotSupported("only relations can be made in schema pg_temp");
-    }
-    if (IsSystemSchema(schema)) {
-      co_return errors::InsufficientPrivilege(
-          fmt::format("permission denied to create \"{}.{}\"", schema, name.name))
-          .WithDetail("System catalog modifications are currently disallowed.");
-    }
-    CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await FindSchemaId(schema, context));
-    if (id != 0 && name.schema.empty()) {
-      // The search path leaves out the schemas that the user may not use.
-      CO_ASSIGN_OR_RETURN(const bool usable, co_await MayUsePlace(id, privilege::kUsage, context));
-      CO_ASSIGN_OR_RETURN(const bool creates,
-                          co_await MayUsePlace(id, privilege::kCreate, context));
-      if (!usable && !creates) continue;
-    }
-    if (id != 0) {
-      SqlStatus allowed = co_await CheckPlace(id, "schema " + schema, privilege::kCreate, context);
-      CO_RETURN_IF_ERROR(allowed);
-      co_return id;
-    }
-    if (!name.schema.empty()) co_return errors::UndefinedSchema(schema);
+  std::string schema = name.schema;
+  if (schema.empty()) {
+    CO_ASSIGN_OR_RETURN(schema, co_await ReadCreationSchema(context));
   }
-  co_return errors::Make(sqlstate::kInvalidSchemaName, "no schema has been selected to create in");
+  if (schema.empty()) {
+    co_return errors::Make(sqlstate::kInvalidSchemaName,
+                           "no schema has been selected to create in");
+  }
+  if (schema == kTemporarySchema) {
+    co_return errors::FeatureNotSupported("only relations can be made in schema pg_temp");
+  }
+  if (IsSystemSchema(schema)) {
+    co_return errors::InsufficientPrivilege(
+        fmt::format("permission denied to create \"{}.{}\"", schema, name.name))
+        .WithDetail("System catalog modifications are currently disallowed.");
+  }
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await FindSchemaId(schema, context));
+  if (id == 0) co_return errors::UndefinedSchema(schema);
+  CO_RETURN_IF_ERROR(co_await CheckPlace(id, "schema " + schema, privilege::kCreate, context));
+  co_return id;
+}
+
+Task<SqlResult<std::optional<FoundEntry>>> FindStored(NameKind kind, ast::QualifiedName name,
+                                                      SchemaContext* context, bool lock) {
+  CO_RETURN_IF_ERROR(CheckDatabase(name, context->scope));
+  if (name.schema == kByIdSchema) co_return co_await FindTableById(name.name, context, lock);
+  if (IsSystemSchema(name.schema)) co_return CannotChangeBuiltIn(name, SchemaEntry());
+  CO_ASSIGN_OR_RETURN(const SchemaEntry found, co_await ReadName(kind, name, lock, context));
+  if (found.state == SchemaEntry::State::kNoSchema) co_return errors::UndefinedSchema(name.schema);
+  // Scripts may drop their own type of that name if it exists, so an extension's does not count.
+  if (!found.exists() || found.is_array || found.schema.empty())
+    co_return std::optional<FoundEntry>();
+  if (found.state == SchemaEntry::State::kBuiltIn) co_return CannotChangeBuiltIn(name, found);
+  co_return std::optional(FoundEntry{found.entry, found.schema_id});
 }
 
 Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
                                                         SchemaContext* context, bool lock) {
-  CO_RETURN_IF_ERROR(CheckDatabase(name, context->scope));
-  if (name.schema == kByIdSchema) co_return co_await FindTableById(name.name, context, lock);
-  const std::vector<std::string> candidates =
-      SchemasToSearch(name.schema, context->scope.search_path, NameKind::kRelation);
-  // Names of the system catalog go before all others.
-  const bool system = name.schema.empty() ? FindVirtualTable(kPgCatalogId, name.name) != nullptr
-                                          : IsSystemSchema(name.schema);
-  if (system) {
-    co_return errors::InsufficientPrivilege(
-        fmt::format("permission denied: \"{}\" is a system catalog", name.name));
-  }
-  if (name.schema == kStenoSchema && FindStenoRelation(name.name).has_value()) {
-    SqlError error = errors::InsufficientPrivilege(
-        fmt::format("permission denied: \"{}.{}\" is kept by the server", name.schema, name.name));
-    if (name.name == KeysTable()->name) {
-      co_return std::move(error).WithHint(
-          "DELETE FROM steno.kv removes keys, as their history tells.");
-    }
-    co_return error;
-  }
-  for (const std::string& schema : candidates) {
-    if (IsSystemSchema(schema)) continue;
-    CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await FindSchemaId(schema, context));
-    if (id == 0 && !name.schema.empty()) co_return errors::UndefinedSchema(schema);
-    if (id == 0) continue;
-    CO_ASSIGN_OR_RETURN(const bool seen, co_await MayUsePlace(id, privilege::kUsage, context));
-    if (!seen && name.schema.empty()) continue;
-    if (!seen) co_return errors::InsufficientPrivilege("permission denied for schema " + schema);
-    auto entry = co_await Catalog::FindEntry(context->txn, id, name.name, lock);
-    CO_RETURN_IF_ERROR(entry);
-    if (entry->has_value()) co_return std::optional(FoundEntry{**entry, id});
-  }
-  co_return std::optional<FoundEntry>();
+  CO_ASSIGN_OR_RETURN(const auto found,
+                      co_await FindStored(NameKind::kRelation, name, context, lock));
+  if (found.has_value() || name.schema == kByIdSchema) co_return found;
+  CO_ASSIGN_OR_RETURN(const SchemaEntry type,
+                      co_await ReadName(NameKind::kType, std::move(name), lock, context));
+  if (type.state != SchemaEntry::State::kStored || type.is_array) co_return found;
+  co_return std::optional(FoundEntry{type.entry, type.schema_id});
 }
 
 namespace {
@@ -233,31 +228,29 @@ Task<SqlResult<std::optional<TableDescriptor>>> LockTable(ast::QualifiedName nam
 Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, SchemaContext* context) {
   auto taken = co_await Catalog::FindEntry(context->txn, schema_id, name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);
-  if (!taken->has_value()) {
-    if (FindVirtualTable(kPgCatalogId, name) != nullptr) {
-      context->notice("WARNING",
-                      errors::Make("01000", fmt::format("pg_catalog.{} hides \"{}\" wherever "
-                                                        "search_path lists pg_catalog",
-                                                        name, name))
-                          .WithHint("Qualify the name with its schema."));
-    }
-    co_return SqlStatus();
-  }
+  if (!taken->has_value()) co_return SqlStatus();
   if (name == CollationKey(NameInKey(name)))
     co_return errors::DuplicateObject("collation", NameInKey(name));
-  if ((*taken)->kind == NamespaceEntry::Kind::kType) {
-    co_return errors::Make(sqlstate::kDuplicateObject,
-                           fmt::format("type \"{}\" already exists", name));
-  }
-  co_return errors::DuplicateTable(name);
+  if ((*taken)->kind != NamespaceEntry::Kind::kType) co_return errors::DuplicateTable(name);
+  CO_ASSIGN_OR_RETURN(const auto stored,
+                      co_await Catalog::ReadDescriptor(context->txn, (*taken)->id, /*lock=*/false));
+  const auto* const type = stored.has_value() ? std::get_if<TypeDescriptor>(&*stored) : nullptr;
+  // A composite type is a relation too.
+  if (type != nullptr && type->composite) co_return errors::DuplicateTable(name);
+  co_return errors::DuplicateObject("type", name);
 }
 
-void WarnIfBuiltInTypeHides(const std::string& name, const SchemaContext& context) {
-  const std::optional<TypeId> built_in = TypeByName(name);
-  if (!built_in.has_value() || !IsExtensionType(*built_in) || IsAddedType(*built_in)) return;
-  const std::string message =
-      fmt::format("\"{0}\" and \"public.{0}\" mean the built-in type, and not this one", name);
-  context.notice("WARNING", errors::Make("01000", message).WithHint("Choose another name."));
+Task<SqlStatus> CheckNoExtensionType(DescriptorId schema, std::string name,
+                                     SchemaContext* context) {
+  const std::string_view extension = ExtensionOfType(FindBuiltInType("", name));
+  // A restore must accept what a backup has.
+  if (extension.empty() || context->scope.run_as_owner) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
+  const DescriptorId database = context->scope.database_id;
+  if (SchemaOfCreatedExtension(*catalog, database, extension).empty() ||
+      SchemaOfExtension(*catalog, database, extension).id != schema)
+    co_return SqlStatus();
+  co_return errors::DuplicateObject("type", name);
 }
 
 SqlStatus CheckNotInUse(const TableDescriptor& table, std::string_view statement,

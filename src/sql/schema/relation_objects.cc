@@ -81,8 +81,12 @@ SqlStatus CheckKeyword(ObjectCommand::Verb verb, const ObjectRef& ref, ObjectKin
 Task<ResolvedObject> ResolveRelation(const ObjectCommand* command, const ObjectRef* ref,
                                      SchemaContext* context) {
   ast::QualifiedName key = ref->name;
-  if (ref->kind == ObjectKind::kCollation) key.name = CollationKey(key.name);
-  CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(key, context));
+  NameKind kind = IsTypeKind(ref->kind) ? NameKind::kType : NameKind::kRelation;
+  if (ref->kind == ObjectKind::kCollation) {
+    kind = NameKind::kCollation;
+    key.name = CollationKey(key.name);
+  }
+  CO_ASSIGN_OR_RETURN(const auto found, co_await FindStored(kind, key, context));
   if (!found.has_value()) co_return SkipMissing(MissingRelation(*command, *ref), *command, context);
   CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(found->entry.id, context));
   CatalogObject object = ObjectOf(relation);

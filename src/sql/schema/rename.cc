@@ -132,8 +132,16 @@ SqlStatus CheckKind(const ast::RenameStatement& rename, const Relation& relation
 Task<SqlStatus> RenameRelation(CatalogObject object, std::string name, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(object.address.id, context));
   if (object.address.kind == ObjectKind::kCollation) name = CollationKey(name);
-  CO_RETURN_IF_ERROR(co_await CheckNameIsFree(object.schema, name, context));
-  if (AsType(relation) != nullptr) WarnIfBuiltInTypeHides(name, *context);
+  const TypePtr type = AsType(relation);
+  const SqlStatus is_free = co_await CheckNameIsFree(object.schema, name, context);
+  if (!is_free.has_value() && is_free.error().sqlstate == sqlstate::kDuplicateTable &&
+      type != nullptr && !type->composite) {
+    co_return errors::DuplicateObject("type", name);
+  }
+  CO_RETURN_IF_ERROR(is_free);
+  if (type != nullptr) {
+    CO_RETURN_IF_ERROR(co_await CheckNoExtensionType(object.schema, name, context));
+  }
   DeleteNamespaceEntry(context->txn, object.schema, NameOf(relation));
   PutNamespaceEntry(context->txn, object.schema, name, NamespaceEntryOf(relation));
   std::visit(

@@ -11,7 +11,7 @@ namespace {
 Task<SqlStatus> CheckRequirement(need::OnRelation on, SchemaContext* context) {
   // A statement that is alone may go on in transactions of its own, which a lock would block.
   const bool lock = !context->alone;
-  CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(on.name, context, lock));
+  CO_ASSIGN_OR_RETURN(const auto found, co_await FindStored(on.kind, on.name, context, lock));
   if (!found.has_value()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const auto descriptor,
                       co_await Catalog::ReadDescriptor(context->txn, found->entry.id, lock));

@@ -16,6 +16,7 @@ namespace need {
 struct OnRelation {
   ast::QualifiedName name;
   Privileges enough = 0;
+  NameKind kind = NameKind::kRelation;
 };
 struct OwnerOfObject {
   ObjectRef object;

@@ -89,6 +89,10 @@ struct FoundEntry {
   NamespaceEntry entry;
   DescriptorId schema_id = 0;
 };
+// Fails if it is a built-in object, which DDL cannot change. `name` has the key (NameInKey).
+Task<SqlResult<std::optional<FoundEntry>>> FindStored(NameKind kind, ast::QualifiedName name,
+                                                      SchemaContext* context, bool lock = true);
+// The same for a relation. If there is none it finds a type, which the caller's error then names.
 Task<SqlResult<std::optional<FoundEntry>>> FindRelation(ast::QualifiedName name,
                                                         SchemaContext* context, bool lock = true);
 // Like LockRelation, for callers that check privileges themselves.
@@ -209,8 +213,8 @@ void PutChanged(Relation relation, SchemaContext* context);
 void PutNewTable(TableDescriptor table, SchemaContext* context);
 // 42P07, 42710. Warns if pg_catalog hides the name. The name of a collation has its prefix.
 Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, SchemaContext* context);
-// For a type that gets this name. In PostgreSQL, only an extension would take it.
-void WarnIfBuiltInTypeHides(const std::string& name, const SchemaContext& context);
+// 42710 if an extension has a type of that name in the schema.
+Task<SqlStatus> CheckNoExtensionType(DescriptorId schema, std::string name, SchemaContext* context);
 // All rows of the table are gone: its indexes begin anew under new ids. The caller writes the
 // descriptor.
 Task<SqlStatus> ClearRows(TableDescriptor* table, SchemaContext* context);

@@ -129,7 +129,7 @@ class Settings {
   bool read_only() const { return read_only_; }
   // transaction_isolation.
   kv::Isolation isolation() const { return isolation_; }
-  // search_path with "$user" resolved; without pg_catalog.
+  // The schemas that search_path lists, with "$user" replaced.
   const std::vector<std::string>& search_path() const { return search_path_; }
   // CURRENT_USER, the acting role that every privilege check reads, and SESSION_USER.
   const Role& user() const { return actor_ == nullptr ? user_ : actor_->role; }

@@ -1,5 +1,5 @@
 // SQL as the catalog stores it, with references (reference.h) in place of names. It is not text
-// for a parser or a user: parse it with binder/stored/parse_stored.h, and show it with ShownSql
+// for a parser or a user: parse it with binder/upgrade/parse_stored.h, and show it with ShownSql
 // (expr/stored_relations.h). Pure.
 #pragma once
 

@@ -141,9 +141,10 @@ bool ArgumentsFit(std::span<const TypeId> arguments, std::span<const TypeId> par
 }
 
 // The state of one resolution: the candidates still in the running.
-class Resolver {
+class OverloadChooser {
  public:
-  Resolver(std::span<const TypeId> arguments, std::span<const std::span<const TypeId>> candidates)
+  OverloadChooser(std::span<const TypeId> arguments,
+                  std::span<const std::span<const TypeId>> candidates)
       : arguments_(arguments), candidates_(candidates) {}
 
   OverloadResult Run() {
@@ -362,7 +363,7 @@ SqlResult<Type> CommonType(std::span<const Type> types, std::string_view constru
 OverloadResult ResolveOverload(std::span<const TypeId> arguments,
                                std::span<const std::span<const TypeId>> candidates) {
   if (AnyCollated(arguments)) return ResolveOverload(WithoutCollations(arguments), candidates);
-  return Resolver(arguments, candidates).Run();
+  return OverloadChooser(arguments, candidates).Run();
 }
 
 OverloadResult ResolveOperator(std::span<const TypeId> arguments,

@@ -4,8 +4,10 @@
 #include <algorithm>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/routine/reserved_calls.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/name_log.h"
+#include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/stored_query.h"
 
 namespace steno::sql {
@@ -186,9 +188,17 @@ SqlResult<Type> JsonBinder::ConstructedType(const Clauses& clauses, const ExprLi
 
 SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
   if (!MayBeSqlJson(e)) return false;
-  if (e.json == nullptr && e.name.size() == 1) {
-    ASSIGN_OR_RETURN(const bool user_defined, NamesRoutine(e, ClusterFormat::kBoundRoutines));
-    if (user_defined) return false;
+  if (e.json != nullptr || e.name.size() > 1 || context_.view == nullptr) return true;
+  // These names are ordinary ones in PostgreSQL 15, so applications have such functions.
+  ASSIGN_OR_RETURN(const std::vector<CallCandidate> fitting,
+                   RoutinesFitting(TextOfCall(e), e.args.size(), context_.view));
+  for (const CallCandidate& one : fitting) {
+    const DescriptorId owner = one.routine->owner;
+    ASSIGN_OR_RETURN(const bool replaces,
+                     e.is_stored ? HidesBuiltIn(one.all, owner, ClusterFormat::kBoundRoutines,
+                                                context_.view, one.routine->oid)
+                                 : MayReplaceBuiltIn(one.all, owner, context_.view));
+    if (replaces) return false;
   }
   return true;
 }

@@ -107,15 +107,17 @@ SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* vie
     if (!stored.has_value()) return NoCollation(name);
     return *stored;
   }
-  if (schema.empty() || schema == kSystemSchema) {
-    const NamedCollation* const known = FindNamedCollation(name.back());
-    if (known != nullptr) return FoundCollation{known->oid, known->rules};
+  const NamedCollation* const known = FindNamedCollation(name.back());
+  if (view == nullptr) {
+    if (known == nullptr || (!schema.empty() && schema != kSystemSchema)) return NoCollation(name);
+    return FoundCollation{known->oid, known->rules};
   }
-  if (view == nullptr || schema == kSystemSchema) return NoCollation(name);
-  const SqlResult<CollationPtr> own = view->FindCollation(schema, name.back());
-  if (!own.has_value() && own.error().sqlstate != sqlstate::kInvalidSchemaName) return own.error();
-  if (!own.has_value() || *own == nullptr) return NoCollation(name);
-  return FoundCollation{(*own)->id, (*own)->rules};
+  ASSIGN_OR_RETURN(const SchemaEntry found,
+                   Resolver(view).Find(NameKind::kCollation, schema, CollationKey(name.back())));
+  if (!found.exists()) return NoCollation(name);
+  if (!found.object.has_value()) return FoundCollation{known->oid, known->rules};
+  const CollationPtr own = AsCollation(*found.object);
+  return FoundCollation{own->id, own->rules};
 }
 
 SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {

@@ -10,6 +10,7 @@
 #include "sql/binder/query/sort_direction.h"
 #include "sql/binder/query/windows.h"
 #include "sql/binder/routine/routine_access.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 
@@ -164,19 +165,18 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
   PendingWindow window;
   std::vector<TypeId> params;
   std::shared_ptr<Expr> fold;
-  ASSIGN_OR_RETURN(const bool own_aggregate, NamesOwnAggregate(e));
-  if (IsWindowFunction(name) && !own_aggregate) {
+  ASSIGN_OR_RETURN(const ResolvedAggregate aggregate,
+                   WithUserCasts(context_, [&] { return ChooseAggregate(e, &args, -1, &fold); }));
+  if (aggregate.aggregate != nullptr) {
+    RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, aggregate.aggregate->oid));
+    window.call.call.aggregate = aggregate.aggregate;
+    window.call.call.type = Type{aggregate.result};
+    params = aggregate.params;
+  } else if (IsWindowFunction(name) && (e.name.size() == 1 || IsBuiltInSchema(e.name[0]))) {
     ASSIGN_OR_RETURN(const ResolvedWindowFunction resolved,
                      WithPosition(ResolveWindowFunction(name, types), e.position));
     RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, resolved.function->oid));
     window.call.function = resolved.function;
-    window.call.call.type = Type{resolved.result};
-    params = resolved.params;
-  } else if (own_aggregate || !FindAggregates(name).empty() || MayBeSqlJson(e)) {
-    ASSIGN_OR_RETURN(const ResolvedAggregate resolved,
-                     WithUserCasts(context_, [&] { return ChooseAggregate(e, &args, -1, &fold); }));
-    RETURN_IF_ERROR(CheckMayExecuteBuiltin(context_, name, resolved.aggregate->oid));
-    window.call.call.aggregate = resolved.aggregate;
     window.call.call.type = Type{resolved.result};
     params = resolved.params;
   } else {

@@ -22,13 +22,7 @@ SqlResult<DescriptorId> TypeCalled(const RoutineCallText& call, CatalogView* vie
       schema.empty() ? !FindFunctions(name.back()).empty() : IsBuiltInSchema(schema);
   if (view == nullptr || is_built_in) return DescriptorId{0};
   SqlResult<TypePtr> type = view->FindType(schema, name.back());
-  if (type.has_value()) {
-    if (*type == nullptr) return DescriptorId{0};
-    if (!schema.empty() || call.built_in_since == ClusterFormat::kFirst) return (*type)->id;
-    ASSIGN_OR_RETURN(const bool hides,
-                     view->HidesBuiltIn(*type, (*type)->owner, call.built_in_since));
-    return hides ? (*type)->id : DescriptorId{0};
-  }
+  if (type.has_value()) return *type == nullptr ? DescriptorId{0} : (*type)->id;
   // The caller reports a missing schema, with its position.
   if (type.error().sqlstate == sqlstate::kInvalidSchemaName) return DescriptorId{0};
   return std::move(type).error();

@@ -75,8 +75,9 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
     return overloads;
   }
   if (context_.mode.in_stored_text) return overloads;
-  const auto earlier = SchemasBeforeCatalog(view.scope());
-  if (schema_.empty() && earlier.empty() && IsSettledOperator(name_, types)) return overloads;
+  const SearchPath& path = view.path();
+  if (schema_.empty() && path.BeginsWithCatalog() && IsSettledOperator(name_, types))
+    return overloads;
   if (const SqlResult<ResolvedCall> builtin = ResolveOperatorCall(name_, types);
       builtin.has_value()) {
     const FunctionDef& function = *builtin->function;
@@ -95,7 +96,7 @@ SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
       if (same == overloads.end()) {
         overloads.push_back(std::move(one));
       } else if (same->all == nullptr &&
-                 std::ranges::count(earlier, view.SchemaName(all->schema_id)) > 0) {
+                 path.Precedes(view.SchemaName(all->schema_id), "pg_catalog")) {
         *same = std::move(one);
       }
     }

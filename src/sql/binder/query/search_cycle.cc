@@ -26,6 +26,15 @@ SqlResult<ExprPtr> BindText(BindContext* context, const Scope& scope, const std:
   return error;
 }
 
+// BindText takes its text for a statement's, in which a user's type can hide a built-in one.
+std::string TextOfCycleMark(const ast::Expr& value) {
+  if (!value.is_stored || value.kind != ast::ExprKind::kTypeCast) return ToSql(value);
+  const auto& cast = ast::As<ast::TypeCast>(value);
+  const bool is_bare =
+      cast.type.names.size() == 1 && FindBuiltInType("", cast.type.names[0]) != TypeId::kInvalid;
+  return is_bare ? "(" + ToSql(*cast.operand) + ")::pg_catalog." + ToSql(cast.type) : ToSql(value);
+}
+
 Scope ScopeOver(const std::vector<std::string>& names, const std::vector<ColumnId>& ids) {
   Scope scope;
   for (size_t i = 0; i < names.size(); ++i)
@@ -61,8 +70,9 @@ class WayBinder {
       RETURN_IF_ERROR(binder.Bind(*cycle.value));
       RETURN_IF_ERROR(binder.Bind(*cycle.otherwise));
     }
-    const std::string value = cycle.value == nullptr ? "true" : ToSql(*cycle.value);
-    const std::string otherwise = cycle.otherwise == nullptr ? "false" : ToSql(*cycle.otherwise);
+    const std::string value = cycle.value == nullptr ? "true" : TextOfCycleMark(*cycle.value);
+    const std::string otherwise =
+        cycle.otherwise == nullptr ? "false" : TextOfCycleMark(*cycle.otherwise);
     const std::string path = QuoteIdentifier(cycle.path);
     RETURN_IF_ERROR(Add(cycle.mark, "CASE WHEN false THEN " + value + " ELSE " + otherwise + " END",
                         "CASE WHEN ROW(" + fields + ") OPERATOR(pg_catalog.=) ANY (" + path +
@@ -211,7 +221,7 @@ SqlStatus AddWayColumns(BindContext* context, const ast::CommonTableExpr& member
   }
   if (member.cycle.has_value()) {
     const ast::CycleClause& cycle = *member.cycle;
-    const std::string value = cycle.value == nullptr ? "true" : ToSql(*cycle.value);
+    const std::string value = cycle.value == nullptr ? "true" : TextOfCycleMark(*cycle.value);
     auto filter = std::make_unique<LogicalFilter>();
     ASSIGN_OR_RETURN(
         filter->predicate,

@@ -46,6 +46,21 @@ SqlResult<ExprPtr> ExprBinder::FindArgument(int number, int position) {
   return AtPosition(found, position, pending_);
 }
 
+// In a SQL function, a table's row and an ambiguous column also come before a parameter.
+SqlResult<bool> ExprBinder::HidesParameter(const ast::ColumnRef& e, const SqlError& not_a_column) {
+  if (e.is_stored || context_.variables->conflict() != VariableNames::Conflict::kColumn)
+    return false;
+  if (not_a_column.sqlstate == sqlstate::kAmbiguousColumn) return true;
+  if (e.names.size() != 1 || FindTable(e.names[0]) == nullptr) return false;
+  if (context_.names == nullptr) return true;
+  // Stored text would mean the parameter.
+  ASSIGN_OR_RETURN(const ExprPtr parameter, context_.variables->Find(e.names));
+  if (parameter == nullptr) return true;
+  return Unsupported("in a standard function body, a row with the name of a parameter is",
+                     e.position)
+      .WithHint("Rename the parameter.");
+}
+
 // `column`: what the name stands for without variables.
 SqlResult<ExprPtr> ExprBinder::ChooseVariable(const ast::ColumnRef& e, bool is_column) {
   using Conflict = VariableNames::Conflict;

@@ -14,8 +14,8 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/name_log.h"
-#include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/whole_rows.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
@@ -227,8 +227,8 @@ SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody 
     }
     RETURN_IF_ERROR(PutMarkers(log));
     QualifyBuiltIns(one.statement.get());
-    QualifyAmbiguousTypes(one.statement.get());
-    is_rewritten = is_rewritten || !log.values.empty() || !log.casts.empty();
+    const bool is_qualified = QualifyAmbiguousTypes(one.statement.get());
+    is_rewritten = is_rewritten || is_qualified || !log.values.empty() || !log.casts.empty();
   }
   StoredSql marked = StoredSql::Body(absl::StrReplaceAll(
       WithoutMarkerQuotes(TextOfBody(routine, body)),

@@ -6,7 +6,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/routine/routine_access.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation.h"

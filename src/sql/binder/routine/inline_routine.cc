@@ -8,7 +8,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/expr/collate.h"
 #include "sql/parser/ast_fields.h"
 #include "sql/parser/parser.h"

@@ -7,7 +7,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 
 namespace steno::sql {
 namespace {

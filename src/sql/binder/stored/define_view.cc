@@ -11,7 +11,7 @@
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/own_names.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"

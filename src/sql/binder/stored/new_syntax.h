@@ -1,7 +1,6 @@
 // The catalog stores definitions as SQL, which every node of the cluster must be able to read.
 #pragma once
 
-#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -24,14 +23,6 @@ inline SqlStatus CheckNewSyntax(const CatalogView* view, ClusterFormat added_in,
                                 std::string_view what) {
   if (view == nullptr || view->scope().usable_format >= added_in) return {};
   return NeedsFormat(added_in, what);
-}
-
-// Returns the format that added the first of these functions or aggregates; the newest if none.
-template <typename Overloads>
-ClusterFormat OldestFormatOf(const Overloads& overloads) {
-  ClusterFormat oldest = kNewestFormat;
-  for (const auto* overload : overloads) oldest = std::min(oldest, overload->added_in);
-  return oldest;
 }
 
 }  // namespace steno::sql

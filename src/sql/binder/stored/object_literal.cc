@@ -15,6 +15,7 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/virtual_table.h"
+#include "sql/types/added_types.h"
 #include "sql/types/io.h"
 #include "sql/types/values.h"
 
@@ -145,8 +146,11 @@ SqlResult<ExprPtr> BindObjectLiteral(BindContext& context, const Expr& literal, 
         object->is_part ? ToMarker({Reference::Kind::kObject, object->descriptor, object->oid})
                         : std::to_string(object->oid));
   }
-  if (!is_array && objects[0].oid < kFirstUserId && objects[0].oid != kPublicSchemaId)
-    return ExprPtr();
+  // As a name, a newer built-in type could mean a user's: see upgrade/stored_names.h.
+  const bool stays_name = !is_array && objects[0].oid < kFirstUserId &&
+                          objects[0].oid != kPublicSchemaId &&
+                          !(type == TypeId::kRegType && IsAddedType(TypeId{objects[0].oid}));
+  if (stays_name) return ExprPtr();
   auto constant = std::make_shared<Expr>(literal);
   constant->type = Type{type};
   constant->value = is_array ? Datum::FromArray(std::move(oids)) : oids.elements[0];

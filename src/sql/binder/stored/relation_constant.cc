@@ -9,7 +9,6 @@
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/type_names.h"
-#include "sql/catalog/search_path.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/virtual_table.h"
@@ -29,18 +28,14 @@ struct Found {
 SqlResult<Found> FindIndex(const std::string& schema, const std::string& name, CatalogView* view) {
   const CatalogSnapshot* const catalog = view->Snapshot();
   if (catalog == nullptr) return NeedsLoading();
-  const CatalogScope& scope = view->scope();
-  for (const std::string& candidate :
-       SchemasToSearch(schema, scope.search_path, NameKind::kRelation)) {
-    for (const TablePtr& table : catalog->tables) {
-      const IndexDescriptor* const index = table->FindIndex(std::string_view(name));
-      if (index == nullptr || table->database_id != scope.database_id) continue;
-      const auto place =
-          std::ranges::find(catalog->schemas, table->schema_id, &SchemaDescriptor::id);
-      if (place == catalog->schemas.end() || place->name != candidate) continue;
-      RETURN_IF_ERROR(view->FindRelation(table->id));
-      return Found{index->oid, table->id};
-    }
+  ASSIGN_OR_RETURN(const SchemaEntry found, Resolver(view).Find(NameKind::kRelation, schema, name));
+  for (const TablePtr& table : catalog->tables) {
+    const IndexDescriptor* const index = table->FindIndex(std::string_view(name));
+    if (index == nullptr || table->database_id != view->scope().database_id) continue;
+    const auto place = std::ranges::find(catalog->schemas, table->schema_id, &SchemaDescriptor::id);
+    if (place == catalog->schemas.end() || place->name != found.schema) continue;
+    RETURN_IF_ERROR(view->FindRelation(table->id));
+    return Found{index->oid, table->id};
   }
   return errors::UndefinedTable(name);
 }

@@ -146,7 +146,6 @@ ARRAY[1] || 2
 ARRAY[1] || ARRAY[2]
 string_to_array('a,b', ',')
 ARRAY[1, 2] @> ARRAY[2]
-current_schemas(true)
 ----
 {1,2,3} :: integer[]
 {{1,2},{3,4}} :: integer[]
@@ -158,7 +157,6 @@ current_schemas(true)
 {1,2} :: integer[]
 {a,b} :: text[]
 t :: boolean
-{pg_catalog,public} :: name[]
 
 eval
 date '2024-01-31' + 1

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/catalog/describe/name_lookup.h"
 #include "sql/catalog/describe/system_objects.h"
+#include "sql/catalog/names/snapshot_names.h"
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/aggregate.h"

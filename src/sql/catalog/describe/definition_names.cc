@@ -62,20 +62,6 @@ const DefinitionDescriptor* HolderOfDefinition(const CatalogSnapshot& snapshot, 
   return nullptr;
 }
 
-DescriptorId DefinitionNames::Find(const std::vector<std::string>& schemas, const std::string& key,
-                                   const std::vector<TypeId>& parameters) const {
-  for (const std::string& schema : schemas) {
-    for (const DefinitionPtr& all : snapshot_.definitions) {
-      if (all->database_id != database_ || all->name != key ||
-          SchemaName(snapshot_, all->schema_id) != schema)
-        continue;
-      const auto found = std::ranges::find(all->definitions, parameters, DeclaredSignature);
-      if (found != all->definitions.end()) return found->oid;
-    }
-  }
-  return 0;
-}
-
 bool DefinitionNames::IsVisible(DescriptorId oid) const {
   const DefinitionDescriptor* const all = HolderOfDefinition(snapshot_, oid);
   if (all == nullptr) return true;
@@ -84,10 +70,18 @@ bool DefinitionNames::IsVisible(DescriptorId oid) const {
   const DefinitionClass of = all->definition_class();
   const TypeId search_type =
       of == DefinitionClass::kSearchConfiguration ? kRegConfigType : kRegDictionaryType;
-  const bool is_hidden = IsSearchClass(of) ? SearchOidOf(search_type, name).has_value()
-                                           : std::ranges::count(FindOperators(name), parameters,
-                                                                &FunctionDef::params) > 0;
-  return !is_hidden && Find(search_path_, all->name, parameters) == oid;
+  // The input functions know the built-in text search objects without a catalog.
+  if (IsSearchClass(of) && SearchOidOf(search_type, name).has_value()) return false;
+  const bool has_rival = !IsSearchClass(of) && std::ranges::count(FindOperators(name), parameters,
+                                                                  &FunctionDef::params) > 0;
+  const SqlResult<std::vector<SchemaEntry>> reached = names_.Candidates("", all->name);
+  for (const SchemaEntry& one : *reached) {
+    if (has_rival && one.rank > *names_.CatalogRank("")) return false;
+    const std::vector<CatalogDefinition>& overloads = AsDefinition(*one.object)->definitions;
+    const auto found = std::ranges::find(overloads, parameters, DeclaredSignature);
+    if (found != overloads.end()) return found->oid == oid;
+  }
+  return false;
 }
 
 std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId oid,
@@ -97,7 +91,7 @@ std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId
     return BuiltinOperatorName(oid, reg_type == TypeId::kRegOperator);
   if (reg_type == TypeId::kRegCollation) {
     if (const NamedCollation* const known = FindNamedCollation(oid))
-      return QuoteIdentifier(known->name);
+      return names_.Show(NameKind::kCollation, "pg_catalog", CollationKey(known->name));
     return OwnCollationName(oid);
   }
   if (!is_operator && !IsSearchName(reg_type)) return std::nullopt;
@@ -117,16 +111,7 @@ std::optional<std::string> DefinitionNames::NameOf(TypeId reg_type, DescriptorId
 std::optional<std::string> DefinitionNames::OwnCollationName(DescriptorId oid) const {
   const CollationDescriptor* const own = FindOwnCollation(snapshot_, oid);
   if (own == nullptr || own->database_id != database_) return std::nullopt;
-  std::string name = QuoteIdentifier(NameInKey(own->name));
-  const SqlResult<uint32_t> found = CollationOid(name);
-  if (found.has_value() && *found == oid) return name;
-  return QuoteIdentifier(SchemaName(snapshot_, own->schema_id)) + "." + name;
-}
-
-bool DefinitionNames::Reaches(const std::vector<std::string>& name, DescriptorId schema) const {
-  const std::string own = SchemaName(snapshot_, schema);
-  if (name.size() > 1) return name[name.size() - 2] == own;
-  return schema == kPgCatalogId || std::ranges::count(search_path_, own) > 0;
+  return names_.Show(NameKind::kCollation, SchemaName(snapshot_, own->schema_id), own->name);
 }
 
 SqlResult<uint32_t> DefinitionNames::OperatorOid(std::string_view text, bool has_operands,
@@ -137,20 +122,25 @@ SqlResult<uint32_t> DefinitionNames::OperatorOid(std::string_view text, bool has
   if (has_operands) {
     ASSIGN_OR_RETURN(wanted, OperandsIn(signature, types));
   }
+  const std::string_view schema = SchemaInName(name);
+  ASSIGN_OR_RETURN(
+      const std::vector<SchemaEntry> reached,
+      names_.Candidates(schema, DefinitionKey(DefinitionClass::kOperator, name.back())));
   std::set<uint32_t> found;
-  for (const FunctionDef* const def : FindOperators(name.back())) {
-    if (Reaches(name, kPgCatalogId) && (!has_operands || def->params == wanted))
-      found.insert(ShownOperator(*def).oid);
-  }
-  const std::string key = DefinitionKey(DefinitionClass::kOperator, name.back());
-  for (const DefinitionPtr& all : snapshot_.definitions) {
-    if (all->database_id != database_ || all->name != key || !Reaches(name, all->schema_id))
-      continue;
-    for (const CatalogDefinition& one : all->definitions) {
-      if ((name.size() > 1 || IsVisible(one.oid)) &&
-          (!has_operands || DeclaredSignature(one) == wanted))
-        found.insert(one.oid);
+  std::set<std::vector<TypeId>> taken;
+  for (const SchemaEntry& all : reached) {
+    for (const CatalogDefinition& one : AsDefinition(*all.object)->definitions) {
+      if ((schema.empty() && !IsVisible(one.oid)) ||
+          (has_operands && DeclaredSignature(one) != wanted))
+        continue;
+      found.insert(one.oid);
+      taken.insert(DeclaredSignature(one));
     }
+  }
+  const bool reaches_catalog = names_.CatalogRank(schema).has_value();
+  for (const FunctionDef* const def : FindOperators(name.back())) {
+    if (reaches_catalog && !taken.contains(def->params) && (!has_operands || def->params == wanted))
+      found.insert(ShownOperator(*def).oid);
   }
   if (found.size() == 1) return *found.begin();
   if (found.empty())
@@ -162,16 +152,9 @@ SqlResult<uint32_t> DefinitionNames::OperatorOid(std::string_view text, bool has
 
 SqlResult<uint32_t> DefinitionNames::CollationOid(std::string_view text) const {
   const std::vector<std::string> name = SplitRelationName(text);
-  const NamedCollation* const known = FindNamedCollation(name.back());
-  if (known != nullptr && Reaches(name, kPgCatalogId)) return known->oid;
-  for (const std::string& schema :
-       name.size() > 1 ? std::vector{name[name.size() - 2]} : search_path_) {
-    for (const CollationPtr& own : snapshot_.collations) {
-      if (own->database_id == database_ && own->name == CollationKey(name.back()) &&
-          SchemaName(snapshot_, own->schema_id) == schema)
-        return own->id;
-    }
-  }
+  ASSIGN_OR_RETURN(const SchemaEntry found, names_.Find(NameKind::kCollation, SchemaInName(name),
+                                                        CollationKey(name.back())));
+  if (found.exists()) return found.entry.id;
   return errors::Make(sqlstate::kUndefinedObject, "collation \"" + absl::StrJoin(name, ".") +
                                                       "\" for encoding \"UTF8\" does not exist");
 }
@@ -182,11 +165,10 @@ SqlResult<uint32_t> DefinitionNames::OidOf(TypeId reg_type, std::string_view nam
   if (!IsSearchName(reg_type)) return OperatorOid(name, reg_type == TypeId::kRegOperator, types);
   const std::vector<std::string> parts = SplitRelationName(name);
   const DefinitionClass of = SearchClassOf(reg_type);
-  const DescriptorId oid =
-      Find(parts.size() > 1 ? std::vector{parts[parts.size() - 2]} : search_path_,
-           DefinitionKey(of, parts.back()), {});
-  if (oid == 0) return errors::UndefinedObject(NounOf(of), absl::StrJoin(parts, "."));
-  return oid;
+  ASSIGN_OR_RETURN(const std::vector<SchemaEntry> reached,
+                   names_.Candidates(SchemaInName(parts), DefinitionKey(of, parts.back())));
+  if (reached.empty()) return errors::UndefinedObject(NounOf(of), absl::StrJoin(parts, "."));
+  return AsDefinition(*reached[0].object)->definitions[0].oid;
 }
 
 }  // namespace steno::sql

@@ -8,6 +8,7 @@
 
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/describe/system_objects.h"
+#include "sql/catalog/names/snapshot_names.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/expr/function.h"
 
@@ -22,8 +23,8 @@ SystemOperator ShownOperator(const FunctionDef& def);
 class DefinitionNames {
  public:
   DefinitionNames(const CatalogSnapshot* snapshot, DescriptorId database,
-                  std::vector<std::string> search_path)
-      : snapshot_(*snapshot), database_(database), search_path_(std::move(search_path)) {}
+                  const SnapshotNames* names)
+      : snapshot_(*snapshot), database_(database), names_(*names) {}
 
   // Whether its bare name finds it. True for OIDs of built-in objects.
   bool IsVisible(DescriptorId oid) const;
@@ -34,18 +35,13 @@ class DefinitionNames {
   SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name, const RegNames& types) const;
 
  private:
-  // Whether `name` may mean an object of that schema.
-  bool Reaches(const std::vector<std::string>& name, DescriptorId schema) const;
   SqlResult<uint32_t> OperatorOid(std::string_view text, bool has_operands,
                                   const RegNames& types) const;
   SqlResult<uint32_t> CollationOid(std::string_view text) const;
-  // The first one in the schemas with that key and these parameters; 0: there is none.
-  DescriptorId Find(const std::vector<std::string>& schemas, const std::string& key,
-                    const std::vector<TypeId>& parameters) const;
 
   const CatalogSnapshot& snapshot_;
   const DescriptorId database_;
-  const std::vector<std::string> search_path_;
+  const SnapshotNames& names_;
 };
 
 }  // namespace steno::sql

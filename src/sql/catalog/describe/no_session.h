@@ -21,7 +21,7 @@ class NoSession final : public FunctionHost {
       : database_(database), search_path_(std::move(search_path)) {}
   // Names resolve as they do in a statement of that scope.
   explicit NoSession(const CatalogScope& scope)
-      : database_(scope.database_id), user_(scope.user), search_path_(scope.search_path) {}
+      : database_(scope.database_id), user_(scope.user), search_path_(scope.path.as_listed()) {}
   std::string database() const override { return ""; }
   uint32_t database_id() const override { return database_; }
   uint32_t user_id() const override { return user_; }

@@ -7,10 +7,11 @@ namespace steno::sql {
 
 // pg_get_object_address(). It looks names up in the caller's search path.
 inline constexpr std::string_view kAddressOfNamesSource = R"sql(DECLARE
-  n int4 := pg_catalog.cardinality($2);
-  last_name name := $2[n];
-  whole text; parent text; part text; home text; kind text; outer_id oid;
-  arguments text := '(' || pg_catalog.array_to_string($3, ',') || ')';
+  n integer := pg_catalog.cardinality($2);
+  last_name pg_catalog.name := $2[n];
+  whole pg_catalog.text; parent pg_catalog.text; part pg_catalog.text; home pg_catalog.text;
+  kind pg_catalog.text; outer_id pg_catalog.oid;
+  arguments pg_catalog.text := '(' || pg_catalog.array_to_string($3, ',') || ')';
 BEGIN
   IF n = 0 THEN
     RAISE invalid_parameter_value USING MESSAGE = 'name list length must be at least 1';
@@ -25,59 +26,70 @@ BEGIN
   objsubid := 0;
   CASE $1
   WHEN 'table', 'index', 'sequence', 'view', 'materialized view' THEN
-    home := 'pg_class'; objid := whole::regclass;
+    home := 'pg_class'; objid := whole::pg_catalog.regclass;
   WHEN 'table column', 'default value' THEN
-    home := 'pg_class'; objid := parent::regclass;
-    SELECT attnum INTO objsubid FROM pg_attribute WHERE attrelid = objid AND attname = last_name;
+    home := 'pg_class'; objid := parent::pg_catalog.regclass;
+    SELECT attnum INTO objsubid FROM pg_catalog.pg_attribute
+    WHERE attrelid = objid AND attname = last_name;
     IF NOT FOUND THEN
       RAISE undefined_column USING MESSAGE =
         pg_catalog.format('column "%s" of relation "%s" does not exist', last_name, parent);
     END IF;
     IF $1 = 'default value' THEN
       SELECT 'pg_attrdef', oid, 0 INTO home, objid, objsubid
-      FROM pg_attrdef WHERE adrelid = objid AND adnum::int4 = objsubid;
+      FROM pg_catalog.pg_attrdef WHERE adrelid = objid AND adnum::integer = objsubid;
     END IF;
   WHEN 'table constraint' THEN
-    home := 'pg_constraint'; outer_id := parent::regclass;
-    SELECT oid INTO objid FROM pg_constraint WHERE conrelid = outer_id AND conname = last_name;
+    home := 'pg_constraint'; outer_id := parent::pg_catalog.regclass;
+    SELECT oid INTO objid FROM pg_catalog.pg_constraint
+    WHERE conrelid = outer_id AND conname = last_name;
   WHEN 'domain constraint' THEN
-    home := 'pg_constraint'; outer_id := $2[1]::regtype; last_name := $3[1];
-    SELECT oid INTO objid FROM pg_constraint WHERE contypid = outer_id AND conname = last_name;
+    home := 'pg_constraint'; outer_id := $2[1]::pg_catalog.regtype; last_name := $3[1];
+    SELECT oid INTO objid FROM pg_catalog.pg_constraint
+    WHERE contypid = outer_id AND conname = last_name;
   WHEN 'trigger' THEN
-    home := 'pg_trigger'; outer_id := parent::regclass;
-    SELECT oid INTO objid FROM pg_trigger WHERE tgrelid = outer_id AND tgname = last_name;
+    home := 'pg_trigger'; outer_id := parent::pg_catalog.regclass;
+    SELECT oid INTO objid FROM pg_catalog.pg_trigger
+    WHERE tgrelid = outer_id AND tgname = last_name;
   WHEN 'rule' THEN
-    home := 'pg_rewrite'; outer_id := parent::regclass;
-    SELECT oid INTO objid FROM pg_rewrite WHERE ev_class = outer_id AND rulename = last_name;
+    home := 'pg_rewrite'; outer_id := parent::pg_catalog.regclass;
+    SELECT oid INTO objid FROM pg_catalog.pg_rewrite
+    WHERE ev_class = outer_id AND rulename = last_name;
   WHEN 'policy' THEN
-    home := 'pg_policy'; outer_id := parent::regclass;
-    SELECT oid INTO objid FROM pg_policy WHERE polrelid = outer_id AND polname = last_name;
+    home := 'pg_policy'; outer_id := parent::pg_catalog.regclass;
+    SELECT oid INTO objid FROM pg_catalog.pg_policy
+    WHERE polrelid = outer_id AND polname = last_name;
   WHEN 'function', 'procedure', 'aggregate' THEN
-    home := 'pg_proc'; objid := (whole || arguments)::regprocedure;
+    home := 'pg_proc'; objid := (whole || arguments)::pg_catalog.regprocedure;
   WHEN 'operator' THEN
-    home := 'pg_operator'; objid := (coalesce(parent || '.', '') || part || arguments)::regoperator;
+    home := 'pg_operator';
+    objid := (coalesce(parent || '.', '') || part || arguments)::pg_catalog.regoperator;
   WHEN 'cast' THEN
     home := 'pg_cast';
-    SELECT oid INTO objid FROM pg_cast
-    WHERE castsource = $2[1]::regtype::oid AND casttarget = $3[1]::regtype::oid;
-  WHEN 'type' THEN home := 'pg_type'; objid := $2[1]::regtype;
-  WHEN 'schema' THEN home := 'pg_namespace'; objid := whole::regnamespace;
-  WHEN 'role' THEN home := 'pg_authid'; objid := whole::regrole;
-  WHEN 'collation' THEN home := 'pg_collation'; objid := whole::regcollation;
-  WHEN 'text search configuration' THEN home := 'pg_ts_config'; objid := whole::regconfig;
-  WHEN 'text search dictionary' THEN home := 'pg_ts_dict'; objid := whole::regdictionary;
+    SELECT oid INTO objid FROM pg_catalog.pg_cast
+    WHERE castsource = $2[1]::pg_catalog.regtype::pg_catalog.oid
+      AND casttarget = $3[1]::pg_catalog.regtype::pg_catalog.oid;
+  WHEN 'type' THEN home := 'pg_type'; objid := $2[1]::pg_catalog.regtype;
+  WHEN 'schema' THEN home := 'pg_namespace'; objid := whole::pg_catalog.regnamespace;
+  WHEN 'role' THEN home := 'pg_authid'; objid := whole::pg_catalog.regrole;
+  WHEN 'collation' THEN home := 'pg_collation'; objid := whole::pg_catalog.regcollation;
+  WHEN 'text search configuration' THEN
+    home := 'pg_ts_config'; objid := whole::pg_catalog.regconfig;
+  WHEN 'text search dictionary' THEN home := 'pg_ts_dict'; objid := whole::pg_catalog.regdictionary;
   WHEN 'database' THEN
-    home := 'pg_database'; SELECT oid INTO objid FROM pg_database WHERE datname = last_name;
+    home := 'pg_database';
+    SELECT oid INTO objid FROM pg_catalog.pg_database WHERE datname = last_name;
   WHEN 'extension' THEN
-    home := 'pg_extension'; SELECT oid INTO objid FROM pg_extension WHERE extname = last_name;
+    home := 'pg_extension';
+    SELECT oid INTO objid FROM pg_catalog.pg_extension WHERE extname = last_name;
   ELSE
     RAISE feature_not_supported USING MESSAGE = 'object type "' || $1 || '" is not supported';
   END CASE;
   IF objid IS NULL THEN
     RAISE USING ERRCODE = CASE $1 WHEN 'database' THEN '3D000' ELSE '42704' END,
-      MESSAGE = $1 || ' "' || last_name::text || '" does not exist';
+      MESSAGE = $1 || ' "' || last_name::pg_catalog.text || '" does not exist';
   END IF;
-  classid := ('pg_catalog.' || home)::regclass;
+  classid := ('pg_catalog.' || home)::pg_catalog.regclass;
   IF home IN ('pg_class', 'pg_proc') AND objsubid = 0 THEN
     SELECT o.type INTO kind FROM pg_catalog.pg_identify_object(classid, objid, 0) AS o;
     IF kind <> $1 AND (kind <> 'aggregate' OR $1 <> 'function') THEN

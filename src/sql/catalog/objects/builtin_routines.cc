@@ -15,11 +15,12 @@ namespace {
 // The UNION requires one column of type tsvector.
 constexpr std::string_view kWordStatisticsSource = R"sql(BEGIN
   RETURN QUERY EXECUTE $q$
-    SELECT w.lexeme, pg_catalog.count(*)::int4, pg_catalog.sum(w.entries)::int4
+    SELECT w.lexeme, pg_catalog.count(*)::integer, pg_catalog.sum(w.entries)::integer
     FROM (SELECT u.lexeme, CASE WHEN $1 = '' THEN coalesce(pg_catalog.cardinality(u.positions), 1)
             ELSE pg_catalog.regexp_count(pg_catalog.array_to_string(u.weights, ''),
                                          '[_' || $1 || ']') END AS entries
-          FROM (SELECT NULL::tsvector UNION ALL ($q$ || pg_catalog.rtrim(query, E'; \t\r\n') || $q$
+          FROM (SELECT NULL::pg_catalog.tsvector UNION ALL ($q$
+                || pg_catalog.rtrim(query, E'; \t\r\n') || $q$
                )) AS d (v), pg_catalog.unnest(d.v) AS u) AS w
     WHERE w.entries > 0 GROUP BY 1 ORDER BY 1 DESC$q$
   USING pg_catalog.regexp_replace(pg_catalog.upper(weights), '[^A-D]', '', 'g');
@@ -27,10 +28,11 @@ END)sql";
 
 // A query never contains its own negation, so the last call only sorts the operands.
 constexpr std::string_view kRewriteByRulesSource = R"sql(DECLARE
-  result tsquery := $1; target tsquery; substitute tsquery;
+  result pg_catalog.tsquery := $1; target pg_catalog.tsquery; substitute pg_catalog.tsquery;
 BEGIN
   IF pg_catalog.numnode(result) = 0 THEN RETURN result; END IF;
-  FOR target, substitute IN EXECUTE 'SELECT NULL::tsquery, NULL::tsquery UNION ALL ('
+  FOR target, substitute IN EXECUTE
+      'SELECT NULL::pg_catalog.tsquery, NULL::pg_catalog.tsquery UNION ALL ('
       || pg_catalog.rtrim($2, E'; \t\r\n') || E'\n)' LOOP
     result := coalesce(pg_catalog.ts_rewrite(result, target, substitute), result);
   END LOOP;
@@ -105,7 +107,7 @@ class BuiltinRoutineList {
                      const Columns& results, std::string_view source) {
     Routine& routine = Add(oid, name, inputs, results, source);
     routine.volatility = 's';
-    routine.settings.emplace_back("search_path", "pg_catalog");
+    routine.settings.emplace_back("search_path", "pg_catalog, pg_temp");
     return routine;
   }
 

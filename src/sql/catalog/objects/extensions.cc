@@ -3,7 +3,6 @@
 #include <string>
 
 #include "absl/strings/numbers.h"
-#include "sql/types/extension_types.h"
 
 namespace steno::sql {
 
@@ -30,22 +29,10 @@ SchemaDescriptor SchemaOfExtension(const CatalogSnapshot& snapshot, DescriptorId
   return fallback;
 }
 
-ExtensionPlace FindExtensionPlace(const CatalogSnapshot& snapshot, DescriptorId database,
-                                  std::string_view name,
-                                  const std::vector<std::string>& search_path) {
-  ExtensionPlace place;
-  place.schema = SchemaOfExtension(snapshot, database, name).name;
-  place.visible = place.schema == "pg_catalog" || std::ranges::count(search_path, place.schema) > 0;
-  place.created = snapshot.comments.contains(MarkOf(*FindExtension(name), database));
-  return place;
-}
-
-uint32_t ExtensionTypeOid(const std::vector<std::string>& parts, const RegNames& names) {
-  const TypeId type = TypeByName(parts.back()).value_or(TypeId::kInvalid);
-  if (parts.size() != 2 || !IsExtensionType(type)) return 0;
-  const bool is_there =
-      parts[0] == "public" || names.PlaceOfExtension(ExtensionOfType(type)).schema == parts[0];
-  return is_there ? static_cast<uint32_t>(type) : 0;
+std::string SchemaOfCreatedExtension(const CatalogSnapshot& snapshot, DescriptorId database,
+                                     std::string_view name) {
+  if (!snapshot.comments.contains(MarkOf(*FindExtension(name), database))) return "";
+  return SchemaOfExtension(snapshot, database, name).name;
 }
 
 }  // namespace steno::sql

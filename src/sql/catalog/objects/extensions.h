@@ -11,7 +11,6 @@
 #include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/extension_list.h"
-#include "sql/types/format_settings.h"
 
 namespace steno::sql {
 
@@ -43,10 +42,8 @@ DescriptorId ChosenSchemaOf(const Extension& extension, DescriptorId database,
 // id is that of pg_catalog.
 SchemaDescriptor SchemaOfExtension(const CatalogSnapshot& snapshot, DescriptorId database,
                                    std::string_view name);
-ExtensionPlace FindExtensionPlace(const CatalogSnapshot& snapshot, DescriptorId database,
-                                  std::string_view name,
-                                  const std::vector<std::string>& search_path);
-// The extension's type that a schema and a name stand for, or 0.
-uint32_t ExtensionTypeOid(const std::vector<std::string>& parts, const RegNames& names);
+// Returns the name of that schema, or "" if the database has not created the extension.
+std::string SchemaOfCreatedExtension(const CatalogSnapshot& snapshot, DescriptorId database,
+                                     std::string_view name);
 
 }  // namespace steno::sql

@@ -13,6 +13,7 @@ class SnapshotIndexBuilder {
       : snapshot_(snapshot), database_(database), index_(*index) {}
 
   void Build() {
+    AddNamespace();
     for (const TypePtr& type : BuiltinDomains())
       index_.types[type->id] = {"information_schema", type.get()};
     for (const TypePtr& type : snapshot_.types) {
@@ -55,9 +56,19 @@ class SnapshotIndexBuilder {
 
  private:
   void AddName(uint32_t oid, DescriptorId schema_id, const std::string& name) {
-    SnapshotIndex::Name named{SchemaName(snapshot_, schema_id), name};
-    index_.oids[{named.schema, name}] = oid;
-    index_.relations[oid] = std::move(named);
+    index_.relations[oid] = {SchemaName(snapshot_, schema_id), name};
+  }
+
+  void AddNamespace() {
+    for (const SchemaDescriptor& schema : snapshot_.schemas) {
+      if (schema.database_id == database_) index_.schemas.emplace(schema.name, schema.id);
+    }
+    ForEachRelationList(snapshot_, [this](const auto& list) {
+      for (const auto& one : list) {
+        if (one->database_id == database_)
+          index_.names.emplace(std::pair(one->schema_id, one->name), SchemaEntry::Of(one));
+      }
+    });
   }
 
   void AddTable(const TablePtr& table) {
@@ -65,6 +76,10 @@ class SnapshotIndexBuilder {
     for (const IndexDescriptor& index : table->indexes) {
       if (!IsShown(*table, index)) continue;
       AddName(index.oid, table->schema_id, index.name);
+      index_.names[{table->schema_id, index.name}] = {
+          .state = SchemaEntry::State::kStored,
+          .entry = {NamespaceEntry::Kind::kIndex, table->id, index.oid},
+          .schema_id = table->schema_id};
       index_.indexes[index.oid] = {table.get(), &index};
     }
     for (const ConstraintDescriptor& c : table->constraints)
@@ -82,9 +97,9 @@ class SnapshotIndexBuilder {
 
 int64_t SnapshotIndex::bytes() const {
   constexpr size_t kEntryBytes = 144;  // a map's node with two short strings
-  const size_t entries = relations.size() + oids.size() + by_id.size() + types.size() +
-                         indexes.size() + constraints.size() + triggers.size() + routines.size() +
-                         serial_sequences.size() + comments.size();
+  const size_t entries = relations.size() + schemas.size() + names.size() + by_id.size() +
+                         types.size() + indexes.size() + constraints.size() + triggers.size() +
+                         routines.size() + serial_sequences.size() + comments.size();
   return static_cast<int64_t>(entries * kEntryBytes);
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -28,9 +29,11 @@ struct SnapshotIndex {
                                                  DescriptorId database);
   int64_t bytes() const;  // an estimate
 
-  std::map<uint32_t, Name> relations;                            // all that pg_class has
-  std::map<std::pair<std::string, std::string>, uint32_t> oids;  // of these, by schema and name
-  std::map<uint32_t, Relation> by_id;                            // tables, views and sequences
+  std::map<uint32_t, Name> relations;  // all that pg_class has
+  std::map<std::string, DescriptorId, std::less<>> schemas;
+  // All objects in schemas, by schema and key (NameInKey).
+  std::map<std::pair<DescriptorId, std::string>, SchemaEntry> names;
+  std::map<uint32_t, Relation> by_id;  // tables, views and sequences
   std::map<uint32_t, OwnType> types;
   std::map<uint32_t, std::pair<const TableDescriptor*, const IndexDescriptor*>> indexes;
   std::map<uint32_t, std::pair<const TableDescriptor*, const ConstraintDescriptor*>> constraints;

@@ -20,10 +20,10 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/dependencies.h"
-#include "sql/catalog/objects/name_formats.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/rows/index_build.h"
+#include "sql/catalog/upgrade/name_formats.h"
 #include "sql/catalog/upgrade/old_spellings.h"
 #include "sql/catalog/upgrade/pattern_users.h"
 

@@ -19,7 +19,7 @@
 
 namespace steno::sql {
 
-class NameFormats;  // objects/name_formats.h
+class NameFormats;  // upgrade/name_formats.h
 
 struct CatalogUpgrade {
   ClusterFormat from = ClusterFormat::kFirst;  // of the catalog that the transaction sees

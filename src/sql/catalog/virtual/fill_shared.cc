@@ -181,7 +181,7 @@ Datum OidVector(const std::vector<int64_t>& oids) {
 
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                               const IndexDescriptor& index, int column, bool pretty,
-                              std::string_view vector_prefix) {
+                              std::string_view vector_prefix, bool omits_schema) {
   if (column > 0) {
     const auto at = static_cast<size_t>(column - 1);
     if (at < index.columns.size())
@@ -197,9 +197,9 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
     const size_t class_size = index.columns[0].operator_class.size();
     if (class_size > 0) columns.insert(columns.size() - class_size, vector_prefix);
   }
-  // Pretty printing leaves out the schema of what the search path finds.
   std::string relation = QuoteIdentifier(table.name);
-  if (!pretty) relation = QuoteIdentifier(SchemaName(snapshot, table.schema_id)) + "." + relation;
+  if (!omits_schema)
+    relation = QuoteIdentifier(SchemaName(snapshot, table.schema_id)) + "." + relation;
   if (table.is_partitioned()) relation.insert(0, "ONLY ");
   std::string predicate = PredicateOf(table, index);
   // Nobody wrote the one that keeps an unfilled inverted index empty.

@@ -172,7 +172,7 @@ Datum OidVector(const std::vector<int64_t>& oids);
 // CREATE UNIQUE INDEX .. / PRIMARY KEY (..): the texts of pg_get_indexdef and pg_get_constraintdef.
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                               const IndexDescriptor& index, int column, bool pretty,
-                              std::string_view vector_prefix);
+                              std::string_view vector_prefix, bool omits_schema = false);
 std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                                    const ConstraintDescriptor& constraint, bool pretty,
                                    const RegNames& names);

@@ -145,10 +145,11 @@ SqlResult<Datum> SizeBytes(const Datum& size) {
 
 // The types of a function's arguments, as pg_proc has them.
 Datum TypesOfVector(CallFrame& f) {
+  if (f.context.catalog == nullptr) return f.Fail(f.NotSupportedHere());
   std::string out;
   for (const Datum& oid : f.arg(0).as_array().elements) {
     if (!out.empty()) out += ", ";
-    out += FormatType(TypeId{static_cast<uint32_t>(oid.as_int())});
+    out += f.context.catalog->NameOf(kRegType, static_cast<uint32_t>(oid.as_int())).value_or("???");
   }
   return Datum::String(out);
 }
@@ -170,6 +171,7 @@ void AddReadingFunctions(FunctionList* out) {
   out->push_back(std::move(ident));
   out->push_back(Fn("pg_size_bytes", {kText}, kInt8, Call<SizeBytes>));
   out->push_back(Fn("oidvectortypes", {kOidVector}, kText, TypesOfVector, Volatility::kStable));
+  out->back().needs_catalog = true;
   out->push_back(Fn("pg_encoding_max_length", {kInt4}, kInt4, EncodingMaxLength));
   out->push_back(Fn("pg_column_compression", {kAny}, kText, NoCompression, Volatility::kStable));
 }

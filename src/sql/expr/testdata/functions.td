@@ -107,7 +107,6 @@ pg_size_bytes(text=1e3kB)
 pg_size_bytes(text=5 XB)
 pg_size_bytes(text=GB)
 pg_size_bytes(text=9000 PB)
-oidvectortypes(oidvector=23 25)
 ----
 {a,"B \"c",d1}
 22023 string is not a valid identifier: "a.b x"
@@ -122,7 +121,6 @@ oidvectortypes(oidvector=23 25)
 22023 invalid size: "5 XB"
 22023 invalid size: "GB"
 22003 bigint out of range
-integer, text
 
 call
 array_position(int4[]={1,2,1}, int4=1, int4=2)

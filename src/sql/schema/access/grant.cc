@@ -436,7 +436,8 @@ Task<SqlResult<std::vector<Relation>>> TargetsOf(const ast::GrantStatement* gran
       }
       continue;
     }
-    CO_ASSIGN_OR_RETURN(const auto found, co_await FindRelation(name, context));
+    const NameKind kind = object == ObjectClass::kType ? NameKind::kType : NameKind::kRelation;
+    CO_ASSIGN_OR_RETURN(const auto found, co_await FindStored(kind, name, context));
     if (!found.has_value() && object == ObjectClass::kType)
       co_return errors::UndefinedType(name.name);
     if (!found.has_value()) co_return errors::UndefinedTable(Dotted(name));

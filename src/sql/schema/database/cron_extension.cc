@@ -34,7 +34,7 @@ Task<SqlStatus> RunEachOf(std::string script, SchemaContext* context) {
 Task<SqlStatus> RunCronScript(std::string script, SchemaContext* context) {
   const CatalogScope scope = context->scope;
   context->scope.user = kRootRoleId;
-  context->scope.search_path = {"pg_catalog", "pg_temp"};
+  context->scope.path = SearchPath();
   DdlEffects* const effects = std::exchange(context->effects, nullptr);
   const bool alone = std::exchange(context->alone, false);
   const bool last = std::exchange(context->last, false);

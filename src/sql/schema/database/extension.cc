@@ -152,29 +152,33 @@ Task<SqlStatus> CheckMayMove(const Extension* extension, SchemaContext* context)
   co_return co_await CheckMayCreateIn(from, context->scope.user, context);
 }
 
-Task<SqlStatus> TryToPlace(const Extension* extension, std::string schema, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaForExtension(schema, context));
-  if (id == 0) co_return SqlStatus();
-  if (id != kPgCatalogId) CO_RETURN_IF_ERROR(co_await CheckMayMove(extension, context));
-  PutSchemaOfExtension(*extension, id, context);
+// 42710 if a type or a table in the schema has the name of one of the extension's types.
+Task<SqlStatus> CheckTypeNamesFree(const Extension* extension, std::string schema,
+                                   SchemaContext* context) {
+  // A restore must accept what a backup has.
+  if (context->scope.run_as_owner) co_return SqlStatus();
+  CO_ASSIGN_OR_RETURN(const auto place, co_await Catalog::FindSchema(
+                                            context->txn, context->scope.database_id, schema));
+  for (const TypeId type : kExtensionTypes) {
+    if (!place.has_value() || ExtensionOfType(type) != extension->name) continue;
+    const std::string name(GetType(type).name);
+    CO_ASSIGN_OR_RETURN(const auto taken,
+                        co_await Catalog::FindEntry(context->txn, place->id, name, /*lock=*/true));
+    if (taken.has_value() && taken->kind != NamespaceEntry::Kind::kIndex &&
+        taken->kind != NamespaceEntry::Kind::kSequence)
+      co_return errors::DuplicateObject("type", name);
+  }
   co_return SqlStatus();
 }
 
-// PostgreSQL needs no privilege on the present schema, so the lack of one is only a warning.
 Task<SqlStatus> PlaceNewExtension(const Extension* extension, std::string schema,
                                   SchemaContext* context) {
-  const SqlStatus placed = co_await TryToPlace(extension, schema, context);
-  if (placed.has_value()) co_return SqlStatus();
-  const SqlError& why = placed.error();
-  if (why.sqlstate != sqlstate::kObjectNotInPrerequisiteState &&
-      why.sqlstate != sqlstate::kInsufficientPrivilege) {
-    co_return why;
-  }
-  context->notice("WARNING", errors::FeatureNotSupported(
-                                 fmt::format("extension \"{}\" is not created in schema \"{}\"",
-                                             extension->name, schema))
-                                 .WithDetail(why.message)
-                                 .WithHint("Its types and functions are in schema \"public\"."));
+  if (schema.empty()) schema = "public";
+  CO_ASSIGN_OR_RETURN(const DescriptorId id, co_await SchemaForExtension(schema, context));
+  CO_RETURN_IF_ERROR(co_await CheckTypeNamesFree(extension, schema, context));
+  if (id == 0) co_return SqlStatus();
+  if (id != kPgCatalogId) CO_RETURN_IF_ERROR(co_await CheckMayMove(extension, context));
+  PutSchemaOfExtension(*extension, id, context);
   co_return SqlStatus();
 }
 
@@ -198,6 +202,7 @@ Task<SqlStatus> MoveExtension(CatalogObject object, std::string schema, SchemaCo
   if (id != 0 && id != kPgCatalogId) {
     CO_RETURN_IF_ERROR(co_await CheckMayCreateIn(id, context->scope.user, context));
   }
+  CO_RETURN_IF_ERROR(co_await CheckTypeNamesFree(extension, schema, context));
   PutSchemaOfExtension(*extension, id, context);
   co_return SqlStatus();
 }
@@ -246,7 +251,7 @@ Task<SqlResult<std::string>> CreateExtension(const ast::CreateExtensionStatement
                 context);
     if (is_cron) {
       PlaceCron(*extension, create->schema, context);
-    } else if (!create->schema.empty()) {
+    } else {
       CO_RETURN_IF_ERROR(co_await PlaceNewExtension(extension, create->schema, context));
     }
     CO_RETURN_IF_ERROR(co_await ApplyDefaultsToExtension(extension->name, context));

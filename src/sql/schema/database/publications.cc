@@ -17,6 +17,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
+#include "sql/schema/name_reader.h"
 #include "sql/schema/object_address.h"
 #include "sql/types/errors.h"
 
@@ -206,13 +207,11 @@ class PublicationChange {
   }
 
   Task<SqlStatus> ChangeSchema(std::string name) {
-    const std::vector<std::string> path =
-        name.empty() ? context_.scope.search_path : std::vector<std::string>(1, name);
-    std::optional<SchemaDescriptor> schema;
-    for (size_t i = 0; i < path.size() && !schema.has_value(); ++i) {
-      CO_ASSIGN_OR_RETURN(
-          schema, co_await Catalog::FindSchema(context_.txn, context_.scope.database_id, path[i]));
+    if (name.empty()) {
+      CO_ASSIGN_OR_RETURN(name, co_await ReadCreationSchema(&context_));
     }
+    CO_ASSIGN_OR_RETURN(const auto schema, co_await Catalog::FindSchema(
+                                               context_.txn, context_.scope.database_id, name));
     if (!schema.has_value()) co_return errors::UndefinedSchema(name);
     std::vector<Publication::Schema>& entries = publication_.schemas;
     const auto found = std::ranges::find(entries, schema->id, &Publication::Schema::schema);

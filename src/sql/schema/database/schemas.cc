@@ -57,7 +57,7 @@ Task<SqlResult<std::vector<Relation>>> RelationsIn(DescriptorId schema_id, Schem
 std::vector<std::string> Told(std::vector<Relation> inside, const std::string& schema,
                               const CatalogScope& scope) {
   std::ranges::sort(inside, {}, [](const Relation& relation) { return IdOf(relation); });
-  const bool visible = std::ranges::count(scope.search_path, schema) > 0;
+  const bool visible = scope.path.Has(schema);
   const std::string prefix = visible ? "" : QuoteIdentifier(schema) + ".";
   std::vector<std::string> told;
   for (const Relation& relation : inside) {
@@ -190,16 +190,14 @@ Task<SqlResult<std::string>> CreateSchema(const ast::CreateSchemaStatement* crea
   }
   CO_ASSIGN_OR_RETURN(const auto elements, ElementsInOrder(*create, schema.name));
   context->scope.user = owner;
-  std::vector<std::string> path = context->scope.search_path;
-  path.insert(path.begin(), schema.name);
-  std::swap(path, context->scope.search_path);
+  SearchPath path = std::exchange(context->scope.path, context->scope.path.WithFirst(schema.name));
   for (const SchemaElement& element : elements) {
     // What an earlier one has made is to be found.
     const ScopedView inside(context);
     SqlResult<std::string> made = co_await RunSchemaStatement(element.statement, context);
     CO_RETURN_IF_ERROR(made);
   }
-  context->scope.search_path = std::move(path);
+  context->scope.path = std::move(path);
   context->scope.user = user;
   co_return std::string("CREATE SCHEMA");
 }

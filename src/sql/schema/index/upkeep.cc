@@ -42,7 +42,7 @@ class UpkeepTargets {
       const bool relation = object == ast::ObjectType::kTable || object == ast::ObjectType::kIndex;
       co_return co_await (relation ? FindOne(object, &name) : FindAll(object, &name.name));
     };
-    const bool temporary = std::ranges::count(context_.scope.search_path, kTemporarySchema) > 0;
+    const bool temporary = context_.scope.path.has_temporary();
     SqlStatus found = co_await RunUpkeepStep(std::move(step), temporary, &context_);
     all.insert(all.end(), found_.begin(), found_.end());
     co_return found;
@@ -123,13 +123,13 @@ class UpkeepTargets {
 class WithoutSearchPath {
  public:
   explicit WithoutSearchPath(SchemaContext* context)
-      : context_(*context), path_(std::exchange(context->scope.search_path, {})), view_(context) {}
-  ~WithoutSearchPath() { context_.scope.search_path = std::move(path_); }
+      : context_(*context), path_(std::exchange(context->scope.path, {})), view_(context) {}
+  ~WithoutSearchPath() { context_.scope.path = std::move(path_); }
   WithoutSearchPath(const WithoutSearchPath&) = delete;
 
  private:
   SchemaContext& context_;
-  std::vector<std::string> path_;
+  SearchPath path_;
   ScopedView view_;
 };
 

@@ -103,8 +103,9 @@ Task<ResolvedObject> ResolveDefinition(const ObjectCommand* command, const Objec
   }
   CO_RETURN_IF_ERROR(wanted);
   const std::vector<TypeId> types = DeclaredSignature(*wanted);
-  if (IsBuiltinDefinition(of, name, types))
-    co_return Unsupported(fmt::format("changing a built-in {}", NounOf(of)));
+  const bool is_built_in = IsBuiltinDefinition(of, name, types);
+  const SqlError unchangeable = Unsupported(fmt::format("changing a built-in {}", NounOf(of)));
+  if (is_built_in && of != DefinitionClass::kOperator) co_return unchangeable;
   std::vector<DefinitionPtr> named;
   std::function<SqlStatus()> look = [&]() -> SqlStatus {
     const std::string_view schema =
@@ -114,6 +115,8 @@ Task<ResolvedObject> ResolveDefinition(const ObjectCommand* command, const Objec
   };
   CO_RETURN_IF_ERROR(co_await BindNames(std::move(look), context));
   for (const DefinitionPtr& seen : named) {
+    const std::string place = context->view->SchemaName(seen->schema_id);
+    if (is_built_in && !context->scope.path.Precedes(place, "pg_catalog")) break;
     CO_ASSIGN_OR_RETURN(const auto entry, co_await Catalog::FindEntry(context->txn, seen->schema_id,
                                                                       seen->name, /*lock=*/true));
     if (!entry.has_value()) continue;
@@ -127,6 +130,7 @@ Task<ResolvedObject> ResolveDefinition(const ObjectCommand* command, const Objec
     }
     co_return std::optional(std::move(object));
   }
+  if (is_built_in) co_return unchangeable;
   co_return SkipMissing(MissingDefinition(of, name, *wanted), *command, context);
 }
 

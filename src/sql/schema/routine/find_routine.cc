@@ -11,8 +11,8 @@
 
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/catalog/describe/name_lookup.h"
-#include "sql/catalog/search_path.h"
+#include "sql/catalog/names/snapshot_names.h"
+#include "sql/schema/name_reader.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -151,14 +151,8 @@ bool HidesMatch(const ast::RoutineRef& ref, const Routine& loose, const Routine&
          HasUnmarkedOutputs(ref, loose) == HasUnmarkedOutputs(ref, later);
 }
 
-// Whether looking into a schema failed for a reason that makes the search path skip it.
-bool IsSkippedOnPath(const SqlError& error) {
-  return error.sqlstate == sqlstate::kInvalidSchemaName ||
-         error.sqlstate == sqlstate::kInsufficientPrivilege;
-}
-
 // 42725 if a later schema of the path has other overloads of a name that was given without
-// arguments. `schemas` is the rest of the path, from the schema of `found` on.
+// arguments. `schemas` have the name, and the first is that of `found`.
 Task<SqlStatus> CheckNoOtherOverloads(const ast::RoutineRef* ref, const FoundRoutine* found,
                                       ast::RoutineKind keyword,
                                       std::span<const std::string> schemas,
@@ -172,8 +166,7 @@ Task<SqlStatus> CheckNoOtherOverloads(const ast::RoutineRef* ref, const FoundRou
   key.name = RoutineKey(ref->name.name);
   for (const std::string& schema : schemas.subspan(1)) {
     key.schema = schema;
-    const auto entry = co_await FindRelation(key, context, /*lock=*/false);
-    if (!entry.has_value() && IsSkippedOnPath(entry.error())) continue;
+    const auto entry = co_await FindStored(NameKind::kRoutine, key, context, /*lock=*/false);
     CO_RETURN_IF_ERROR(entry);
     if (!entry->has_value()) continue;
     CO_ASSIGN_OR_RETURN(const auto stored, co_await Catalog::ReadDescriptor(
@@ -195,15 +188,16 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
         fmt::format("permission denied: \"{}\" is a system catalog", ref->name.name));
   }
   const bool searches = ref->name.schema.empty();
-  const std::vector<std::string> schemas =
-      SchemasToSearch(ref->name.schema, context->scope.search_path, NameKind::kRoutine);
   ast::QualifiedName key = ref->name;
   key.name = RoutineKey(ref->name.name);
+  std::vector<std::string> schemas(1, key.schema);
+  if (searches) {
+    CO_ASSIGN_OR_RETURN(schemas, co_await ReadSchemasWithRoutine(key.name, context));
+  }
   std::optional<FoundRoutine> loose;
   for (size_t i = 0; i < schemas.size(); ++i) {
     key.schema = schemas[i];
-    const auto entry = co_await FindRelation(key, context);
-    if (!entry.has_value() && searches && IsSkippedOnPath(entry.error())) continue;
+    const auto entry = co_await FindStored(NameKind::kRoutine, key, context);
     CO_RETURN_IF_ERROR(entry);
     if (!entry->has_value()) continue;
     CO_ASSIGN_OR_RETURN(const Relation relation,

@@ -87,14 +87,14 @@ std::string ShownName(const Relation& relation) {
 }
 
 Task<SqlResult<std::string>> PrefixOf(DescriptorId schema, SchemaContext* context) {
-  const std::vector<std::string>& path = context->scope.search_path;
-  if (schema == kPublicSchemaId && std::ranges::count(path, "public") > 0) co_return std::string();
+  const SearchPath& path = context->scope.path;
+  if (schema == kPublicSchemaId && path.Has("public")) co_return std::string();
   CO_ASSIGN_OR_RETURN(const auto descriptor,
                       co_await Catalog::ReadDescriptor(context->txn, schema, /*lock=*/false));
   // None: it is that of temporary relations.
   const auto* const found =
       descriptor.has_value() ? std::get_if<SchemaDescriptor>(&*descriptor) : nullptr;
-  const bool visible = found == nullptr || std::ranges::count(path, found->name) > 0;
+  const bool visible = found == nullptr || path.Has(found->name);
   co_return visible ? std::string() : QuoteIdentifier(found->name) + ".";
 }
 

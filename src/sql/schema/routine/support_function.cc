@@ -30,15 +30,19 @@ SqlResult<std::vector<SupportFunction>> FunctionsNamed(const ast::Names& name, C
                      def->result});
     }
   }
+  const auto built_ins = std::ssize(all);
   ASSIGN_OR_RETURN(const std::vector<RoutinePtr> named, view->FindRoutines(schema, name.back()));
   for (const RoutinePtr& routines : named) {
+    const bool comes_first =
+        view->path().Precedes(view->SchemaName(routines->schema_id), "pg_catalog");
     for (const Routine& one : routines->routines) {
       if (one.procedure || one.returns_set || one.aggregate.has_value()) continue;
       std::string marker = RoutineMarker({routines->id, one.oid}, QuoteIdentifier(name.back()));
-      all.push_back({{StoredSql::Name(std::move(marker)), one.oid, one.strict},
-                     InputIds(one),
-                     one.result.id,
-                     routines});
+      all.insert(all.end() - (comes_first ? built_ins : 0),
+                 {{StoredSql::Name(std::move(marker)), one.oid, one.strict},
+                  InputIds(one),
+                  one.result.id,
+                  routines});
     }
   }
   return all;

@@ -9,8 +9,8 @@
 
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/parse_stored.h"
 #include "sql/binder/stored/whole_rows.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"

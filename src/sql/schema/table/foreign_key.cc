@@ -134,19 +134,24 @@ Task<SqlResult<bool>> IsIn(std::string schema, DescriptorId id, SchemaContext* c
   co_return entry.has_value() && entry->id == id;
 }
 
+Task<SqlResult<std::string>> ReadSchemaName(DescriptorId id, SchemaContext* context) {
+  if (IsTemporary(id)) co_return std::string(kTemporarySchema);
+  CO_ASSIGN_OR_RETURN(const auto stored,
+                      co_await Catalog::ReadDescriptor(context->txn, id, /*lock=*/false));
+  const auto* const schema = stored.has_value() ? std::get_if<SchemaDescriptor>(&*stored) : nullptr;
+  co_return schema == nullptr ? std::string() : schema->name;
+}
+
 // Whether the name stands for the table, which need not be in the catalog or on the search path.
 Task<SqlResult<bool>> IsOwnName(const ast::QualifiedName* name, const TableDescriptor* table,
                                 SchemaContext* context) {
   if (name->name != table->name) co_return false;
   if (!name->schema.empty()) co_return co_await IsIn(name->schema, table->schema_id, context);
   CO_ASSIGN_OR_RETURN(const auto other, co_await FindRelation(*name, context));
-  if (!other.has_value()) co_return true;
-  for (const std::string& schema : context->scope.search_path) {
-    CO_ASSIGN_OR_RETURN(const bool has_own, co_await IsIn(schema, table->schema_id, context));
-    CO_ASSIGN_OR_RETURN(const bool has_other, co_await IsIn(schema, other->schema_id, context));
-    if (has_own || has_other) co_return has_own;
-  }
-  co_return false;
+  if (!other.has_value() || other->schema_id == table->schema_id) co_return true;
+  CO_ASSIGN_OR_RETURN(const std::string own, co_await ReadSchemaName(table->schema_id, context));
+  CO_ASSIGN_OR_RETURN(const std::string rival, co_await ReadSchemaName(other->schema_id, context));
+  co_return context->scope.path.Precedes(own, rival);
 }
 
 // The parent that a name stands for; the table itself where it is still being made.

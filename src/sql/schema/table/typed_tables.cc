@@ -37,15 +37,16 @@ Task<SqlResult<TypePtr>> LockTypeOfTable(ast::QualifiedName name, DescriptorId s
                                          SchemaContext* context) {
   // ALTER TYPE in another session could not reach it.
   if (IsTemporary(schema)) co_return Unsupported("a temporary typed table");
-  CO_ASSIGN_OR_RETURN(const auto relation, co_await LockUnchecked(name, context));
-  if (!relation.has_value()) co_return errors::UndefinedType(Dotted(name));
-  TypePtr type = AsType(*relation);
+  CO_ASSIGN_OR_RETURN(const auto found, co_await FindStored(NameKind::kType, name, context));
+  if (!found.has_value()) co_return errors::UndefinedType(Dotted(name));
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(found->entry.id, context));
+  TypePtr type = AsType(relation);
   if (type == nullptr || !type->composite) {
     co_return errors::Make(sqlstate::kWrongObjectType,
                            fmt::format("type {} is not a composite type", Dotted(name)));
   }
   if (IsTemporary(type->id)) co_return Unsupported("a table of a temporary type");
-  CO_RETURN_IF_ERROR(co_await CheckMayChange(*relation, privilege::kUsage, context));
+  CO_RETURN_IF_ERROR(co_await CheckMayChange(relation, privilege::kUsage, context));
   co_return type;
 }
 

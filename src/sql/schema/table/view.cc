@@ -7,7 +7,7 @@
 #include "sql/binder/change/view_target.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/alter_table.h"

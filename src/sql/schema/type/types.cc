@@ -52,8 +52,11 @@ Task<SqlStatus> Place(ast::QualifiedName name, TypeDescriptor* type, SchemaConte
 }
 
 Task<SqlResult<TypeDescriptor>> LockType(ast::QualifiedName name, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const auto relation, co_await LockRelation(name, context));
-  const TypePtr type = relation.has_value() ? AsType(*relation) : nullptr;
+  CO_ASSIGN_OR_RETURN(const auto found, co_await FindStored(NameKind::kType, name, context));
+  if (!found.has_value()) co_return errors::UndefinedType(Dotted(name));
+  CO_ASSIGN_OR_RETURN(const Relation relation, co_await LockRelation(found->entry.id, context));
+  CO_RETURN_IF_ERROR(co_await CheckMayChange(relation, 0, context));
+  const TypePtr type = AsType(relation);
   if (type == nullptr) co_return errors::UndefinedType(Dotted(name));
   co_return *type;
 }
@@ -69,8 +72,7 @@ Task<SqlStatus> NameNewType(ast::QualifiedName name, TypeDescriptor* type, Schem
       co_await Catalog::FindEntry(context->txn, type->schema_id, type->name, /*lock=*/true);
   CO_RETURN_IF_ERROR(taken);
   if (taken->has_value()) co_return Exists("type", type->name);
-  WarnIfBuiltInTypeHides(type->name, *context);
-  co_return SqlStatus();
+  co_return co_await CheckNoExtensionType(type->schema_id, type->name, context);
 }
 
 Task<SqlStatus> PutNewType(TypeDescriptor type, SchemaContext* context) {

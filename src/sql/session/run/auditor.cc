@@ -100,6 +100,7 @@ std::vector<Dependency> VersionsOfAuditRole(const std::string& name, CatalogView
 SqlResult<std::string> SchemaOfTarget(const DdlTarget& target, CatalogView* view) {
   using Lookup = DdlTarget::Lookup;
   const std::string& name = target.name.name;
+  if (target.lookup == Lookup::kNew) return Resolver(view).CreationSchema();
   if (target.lookup == Lookup::kRoutine) {
     ASSIGN_OR_RETURN(const std::vector<RoutinePtr> routines,
                      FoundOr(view->FindRoutines("", name), std::vector<RoutinePtr>()));
@@ -113,17 +114,6 @@ SqlResult<std::string> SchemaOfTarget(const DdlTarget& target, CatalogView* view
   if (relation.has_value()) return view->SchemaName(SchemaOf(*relation));
   if (IsNeedsLoading(relation.error())) return relation.error();
   return std::string();
-}
-
-Task<SqlResult<std::string>> SchemaForNewObjects(SessionState* state) {
-  for (const std::string& name : state->Scope().search_path) {
-    if (name == kTemporarySchema) co_return name;
-    CO_ASSIGN_OR_RETURN(
-        const auto schema,
-        co_await Catalog::FindSchema(state->txn().BeginKvIfNeeded(), state->database().id, name));
-    if (schema.has_value()) co_return name;
-  }
-  co_return std::string();
 }
 
 std::string JoinedName(std::string_view schema, std::string_view name) {
@@ -204,9 +194,7 @@ Task<SqlStatus> Auditor::RecordDdl(const ast::Statement* tree) {
   if (targets.empty()) Add(frames_.back().own);
   for (DdlTarget& target : targets) {
     std::string& schema = target.name.schema;
-    if (schema.empty() && target.lookup == DdlTarget::Lookup::kNew) {
-      CO_ASSIGN_OR_RETURN(schema, co_await SchemaForNewObjects(&state_));
-    } else if (schema.empty() && target.lookup != DdlTarget::Lookup::kNone) {
+    if (schema.empty() && target.lookup != DdlTarget::Lookup::kNone) {
       std::function<SqlStatus(CatalogView*)> find = [&](CatalogView* view) -> SqlStatus {
         ASSIGN_OR_RETURN(schema, SchemaOfTarget(target, view));
         return {};

@@ -7,15 +7,7 @@
 namespace steno::sql {
 
 std::vector<std::string> SessionHost::search_path() const {
-  std::vector<std::string> path;
-  const LoadedCatalogPtr& catalog = state_.names();
-  for (const std::string& schema : state_.search_path()) {
-    if (schema == "pg_catalog") continue;
-    const bool exists = schema == "public" || schema == "information_schema" ||
-                        (catalog != nullptr && catalog->functions->SchemaExists(schema));
-    if (exists) path.push_back(schema);
-  }
-  return path;
+  return state_.search_path();
 }
 
 SqlStatus SessionHost::CheckSettingIsRead(std::string_view name) const {

@@ -266,12 +266,7 @@ CatalogScope SessionState::Scope() const {
   scope.loads_format = true;
   scope.database_id = database_.id;
   scope.database = database_.name;
-  scope.search_path = search_path();
-  // Where the path does not say when temporary relations come, they come first.
-  std::vector<std::string>& path = scope.search_path;
-  const auto named = std::ranges::find(path, kTemporarySchema);
-  if (!temporary_.is_open() && named != path.end()) path.erase(named);
-  if (temporary_.is_open() && named == path.end()) path.insert(path.begin(), kTemporarySchema);
+  scope.path = SearchPath(search_path(), temporary_.is_open());
   scope.user = settings_.user().id;
   scope.row_security = settings_.planning().row_security;
   scope.restricts_views = settings_.planning().restricts_views;

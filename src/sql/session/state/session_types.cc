@@ -17,7 +17,7 @@ SessionTypes::Following::~Following() {
 NamedType SessionTypes::FromView(const CatalogView& view, const Relation& object) {
   std::string name = QuoteIdentifier(NameInKey(NameOf(object)));
   const std::string schema = view.SchemaName(SchemaOf(object));
-  const bool visible = schema.empty() || std::ranges::count(view.scope().search_path, schema) > 0;
+  const bool visible = schema.empty() || view.path().Has(schema);
   if (!visible) name = QuoteIdentifier(schema) + "." + name;
   return {IdOf(object), AsType(object), std::move(name)};
 }

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "sql/catalog/temporary.h"
-#include "sql/schema/access/privileges.h"
 #include "sql/schema/ddl_table.h"
 #include "sql/schema/index/vector_upkeep.h"
+#include "sql/schema/name_reader.h"
 #include "sql/schema/schema_change.h"
 #include "sql/services/cluster_format.h"
 #include "sql/services/dropped_rows.h"
@@ -137,30 +137,11 @@ Task<SqlStatus> CheckNoOrphansAtCommit(const TemporaryStore* store, const Schema
   co_return SqlStatus();
 }
 
-// PostgreSQL makes an object temporary if pg_temp is the first usable schema of the path. Doing so
-// here would discard the rows of programs for which earlier releases made permanent tables.
-Task<SqlStatus> CheckNotTemporaryByPath(const DdlRow* row, std::vector<std::string> path,
-                                        SchemaContext* context) {
-  if (row->targets.empty() || std::ranges::count(path, kTemporarySchema) == 0)
-    co_return SqlStatus();
-  const DdlTarget& target = row->targets[0];
-  if (target.lookup != DdlTarget::Lookup::kNew || !target.name.schema.empty())
-    co_return SqlStatus();
-  for (const std::string& name : path) {
-    if (name == kTemporarySchema) break;
-    if (name == "pg_catalog" || name == "information_schema") co_return SqlStatus();
-    CO_ASSIGN_OR_RETURN(const auto schema, co_await Catalog::FindSchema(
-                                               context->txn, context->scope.database_id, name));
-    if (!schema.has_value()) continue;
-    CO_ASSIGN_OR_RETURN(const bool uses,
-                        co_await MayUsePlace(schema->id, privilege::kUsage, context));
-    CO_ASSIGN_OR_RETURN(const bool creates,
-                        co_await MayUsePlace(schema->id, privilege::kCreate, context));
-    if (uses || creates) co_return SqlStatus();
-  }
-  co_return errors::FeatureNotSupported("creating \"" + target.name.name +
-                                        "\" in pg_temp through search_path is not supported")
-      .WithHint("Name the schema, or write TEMP for a relation.");
+// A relation or a function without a schema is temporary if pg_temp comes first in the search path.
+Task<SqlResult<bool>> IsTemporaryByPath(const DdlRow* row, SchemaContext* context) {
+  if (!row->may_be_temporary || !row->targets[0].name.schema.empty()) co_return false;
+  CO_ASSIGN_OR_RETURN(const std::string schema, co_await ReadCreationSchema(context));
+  co_return schema == kTemporarySchema;
 }
 
 // Checks the SET clauses of a function. A restore must accept those that a backup has, so the
@@ -206,6 +187,11 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
     CO_ASSIGN_OR_RETURN(context.db, host.BeginTemporary());
   }
   JoinTransaction(call, state, &context);
+  CO_ASSIGN_OR_RETURN(const bool by_path, co_await IsTemporaryByPath(ddl->row, &context));
+  if (by_path) {
+    CO_ASSIGN_OR_RETURN(context.db, host.BeginTemporary());
+    context.scope = state->Scope();
+  }
   context.effects = effects;
   if (atomic) context.last = false;
   if (atomic && ddl->row->events.mode == DdlEvents::Mode::kInSteps) context.alone = false;
@@ -215,7 +201,6 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   context.view = &view;
   const SessionTypes::Following following(&state->types(), &context.view);
   CO_RETURN_IF_ERROR(CheckSetClauses(*ddl->statement, context));
-  CO_RETURN_IF_ERROR(co_await CheckNotTemporaryByPath(ddl->row, state->search_path(), &context));
   SqlResult<std::string> tag = co_await RunSchemaStatement(ddl->statement, &context);
   state->notices().SendWarnings(call->out);
   // A retry would meet that index or add a second one. A transaction without reads needs none.

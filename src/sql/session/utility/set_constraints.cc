@@ -44,11 +44,13 @@ SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snaps
 }
 
 // Returns the constraints of that name in the first schema that has any.
-SqlResult<std::vector<DescriptorId>> FindDeferrable(const CatalogSnapshot& snapshot,
+SqlResult<std::vector<DescriptorId>> FindDeferrable(const LoadedCatalog& catalog,
                                                     const CatalogScope& scope,
                                                     const ast::QualifiedName& name) {
+  const CatalogSnapshot& snapshot = *catalog.snapshot;
   const std::vector<std::string> schemas =
-      name.schema.empty() ? scope.search_path : std::vector{name.schema};
+      name.schema.empty() ? catalog.functions->CurrentSchemas(/*with_implicit=*/true)
+                          : std::vector{name.schema};
   for (const std::string& schema : schemas) {
     const auto it = std::ranges::find_if(snapshot.schemas, [&](const SchemaDescriptor& one) {
       return one.database_id == scope.database_id && one.name == schema;
@@ -76,7 +78,7 @@ Task<SqlStatus> RunSetConstraints(const ast::SetConstraintsStatement* set,
     CO_ASSIGN_OR_RETURN(const LoadedCatalogPtr loaded, co_await catalog->Load());
     for (const ast::QualifiedName& name : set->names) {
       CO_ASSIGN_OR_RETURN(const std::vector<DescriptorId> found,
-                          FindDeferrable(*loaded->snapshot, state->Scope(), name));
+                          FindDeferrable(*loaded, state->Scope(), name));
       for (const DescriptorId constraint : found)
         state->txn().deferred().Set(constraint, set->deferred);
     }

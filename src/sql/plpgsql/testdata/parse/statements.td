@@ -151,8 +151,8 @@ EXCEPTION
 END
 ----
 1 block flag
-  variable sqlstate: text
-  variable sqlerrm: text
+  variable sqlstate: pg_catalog.text
+  variable sqlerrm: pg_catalog.text
   2 raise level=notice format='x % y %%' argument={a} hint={'h' || a} errcode={'22012'}
   3 raise level=exception format='no'
   4 raise name=division_by_zero level=exception

@@ -1,5 +1,5 @@
-// The cluster format under which each relation, type and overload got its name. A name that is
-// older than a built-in object keeps its meaning for all roles (CatalogView::HidesBuiltIn).
+// The cluster format under which each relation, type and overload got its name. Only stored
+// text (binder/upgrade/stored_names.h) and the nodes of release 0.5 ask for it.
 //
 // This is stored like a comment on the object, so copies and backups keep it.
 // Whatever raises the format writes these records. The record of object 0 holds the format of all
@@ -9,7 +9,6 @@
 #include <cstddef>
 #include <map>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,7 +18,6 @@
 #include "kv/api/txn.h"
 #include "runtime/task.h"
 #include "sql/catalog/catalog_view.h"
-#include "sql/expr/function_host.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
@@ -28,16 +26,6 @@ namespace steno::sql {
 NamedObject NamedObjectOf(const Relation& object, DescriptorId overload);
 
 Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, NamedObject object);
-
-// Whether `path` asks for the objects of `schema` before the built-in ones.
-bool PrecedesBuiltIns(std::string_view schema, std::span<const std::string> path);
-bool PrecedesBuiltIns(std::string_view schema, const CatalogSnapshot& catalog,
-                      const FunctionHost& session);
-
-// CatalogView::HidesBuiltIn for a user's type that is looked up while a statement runs; false if
-// there is no such type. A snapshot has no versions, so without records every name counts as old.
-bool TypeHidesBuiltIn(const CatalogSnapshot& catalog, TypeId type, const FunctionHost& session,
-                      ClusterFormat added_in);
 
 // Deletes the records of an object that gets another name or schema, and of dropped overloads.
 void ForgetOldNames(kv::Txn* txn, const Relation& before, const Relation& after);

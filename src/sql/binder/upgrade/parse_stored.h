@@ -20,9 +20,10 @@ SqlResult<ast::QueryPtr> ParseStoredQuery(const StoredQuery& query, CatalogView*
 void QualifyBuiltIns(ast::Statement* statement);
 // For a statement that is about to be stored, and has markers for the types of users: writes
 // pg_catalog before built-in types where a reader could not tell them from those of users.
-void QualifyAmbiguousTypes(ast::Statement* statement);
+// Returns whether there was any.
+bool QualifyAmbiguousTypes(ast::Statement* statement);
 
-// Sets ast::Expr::is_stored throughout the statement.
+// Sets `is_stored` throughout the statement, so that it is bound by the rules of stored_names.h.
 void MarkStored(ast::Statement* statement);
 
 }  // namespace steno::sql

@@ -1,4 +1,4 @@
-#include "sql/binder/stored/parse_stored.h"
+#include "sql/binder/upgrade/parse_stored.h"
 
 #include <concepts>
 #include <utility>
@@ -89,13 +89,21 @@ class BuiltInQualifier : public TreeWalk<BuiltInQualifier> {
 struct AmbiguousTypeQualifier : TreeWalk<AmbiguousTypeQualifier> {
   using TreeWalk::Enter;
   bool Enter(const ast::TypeCast& cast) {
-    if (MayNameOwnType(cast) && NamesAddedType(cast.type)) SetSchema(cast.type.names, "pg_catalog");
+    if (MayNameOwnType(cast)) Qualify(cast.type);
     return true;
   }
   bool Enter(const ast::ColumnDefinition& column) {
-    if (NamesAddedType(column.type)) SetSchema(column.type.names, "pg_catalog");
+    Qualify(column.type);
     return true;
   }
+  void Qualify(const ast::TypeName& type) {
+    if (!NamesAddedType(type)) return;
+    SetSchema(type.names, schema);
+    has_qualified = true;
+  }
+
+  std::string_view schema = "pg_catalog";
+  bool has_qualified = false;
 };
 
 struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
@@ -103,6 +111,7 @@ struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
   bool Enter(const T& node) {
     if constexpr (std::derived_from<T, ast::Expr> || std::same_as<T, ast::Join>)
       const_cast<T&>(node).is_stored = true;
+    if constexpr (requires { node.type.is_stored; }) const_cast<T&>(node).type.is_stored = true;
     return true;
   }
 };
@@ -112,6 +121,10 @@ struct StoredFlagSetter : TreeWalk<StoredFlagSetter> {
 SqlResult<ast::ExprPtr> ParseStoredExpression(const StoredSql& stored) {
   ASSIGN_OR_RETURN(ast::ExprPtr parsed, ParseExpression(ToParsable(stored), TextOrigin::kInternal));
   BuiltInQualifier().Look(*parsed);
+  // An expression is printed from its bound form, which has the types of users by their ids.
+  AmbiguousTypeQualifier types;
+  types.schema = kBuiltInSchema;
+  types.Look(*parsed);
   StoredFlagSetter().Look(*parsed);
   return parsed;
 }
@@ -128,8 +141,10 @@ void QualifyBuiltIns(ast::Statement* statement) {
   BuiltInQualifier().Look(*statement);
 }
 
-void QualifyAmbiguousTypes(ast::Statement* statement) {
-  AmbiguousTypeQualifier().Look(*statement);
+bool QualifyAmbiguousTypes(ast::Statement* statement) {
+  AmbiguousTypeQualifier types;
+  types.Look(*statement);
+  return types.has_qualified;
 }
 
 void MarkStored(ast::Statement* statement) {

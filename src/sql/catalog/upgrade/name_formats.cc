@@ -1,6 +1,5 @@
-#include "sql/catalog/objects/name_formats.h"
+#include "sql/catalog/upgrade/name_formats.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <utility>
 #include <variant>
@@ -12,7 +11,6 @@
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/catalog_records.h"
 #include "sql/catalog/describe/type_names.h"
-#include "sql/catalog/name_list.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -48,22 +46,6 @@ ClusterFormat FormatByVersions(ClusterFormat format, kv::Timestamp format_at,
   return static_cast<ClusterFormat>(static_cast<int64_t>(format) - (is_older ? 1 : 0));
 }
 
-// Returns the type, or the relation whose rows have it. An array stands for its element.
-std::optional<Relation> ObjectOfType(const CatalogSnapshot& catalog, TypeId type) {
-  const auto oid = static_cast<DescriptorId>(type);
-  for (const TypePtr& own : catalog.types) {
-    if (own->type_id() == type || own->array_id() == oid) return own;
-  }
-  const DescriptorId relation = RelationOfRowType(oid);
-  for (const TablePtr& table : catalog.tables) {
-    if (table->id == relation) return table;
-  }
-  for (const ViewPtr& view : catalog.views) {
-    if (view->id == relation) return view;
-  }
-  return std::nullopt;
-}
-
 }  // namespace
 
 NamedObject NamedObjectOf(const Relation& object, DescriptorId overload) {
@@ -97,40 +79,6 @@ Task<SqlResult<ClusterFormat>> ReadNameFormat(kv::Txn* txn, NamedObject object) 
     co_return FormatByVersions(*format, stored.version, read->back().version);
   }
   co_return ClusterFormat::kFirst;
-}
-
-bool PrecedesBuiltIns(std::string_view schema, std::span<const std::string> path) {
-  const auto catalog = std::ranges::find(path, "pg_catalog");
-  return catalog != path.end() && std::find(path.begin(), catalog, schema) != catalog;
-}
-
-bool PrecedesBuiltIns(std::string_view schema, const CatalogSnapshot& catalog,
-                      const FunctionHost& session) {
-  // A real session leaves pg_catalog out of search_path(), and a NoSession has no settings.
-  const std::optional<std::string> setting = session.setting("search_path");
-  if (!setting.has_value()) return PrecedesBuiltIns(schema, session.search_path());
-  std::vector<std::string> path = SplitNames(*setting).value_or(std::vector<std::string>());
-  if (const RoleDescriptor* const role = catalog.roles->Find(session.user_id())) {
-    std::ranges::replace(path, std::string("$user"), role->name);
-  }
-  return PrecedesBuiltIns(schema, path);
-}
-
-bool TypeHidesBuiltIn(const CatalogSnapshot& catalog, TypeId type, const FunctionHost& session,
-                      ClusterFormat added_in) {
-  const std::optional<Relation> found = ObjectOfType(catalog, type);
-  if (!found.has_value()) return false;
-  const Relation& object = *found;
-  const DescriptorId user = session.user_id();
-  const DescriptorId owner = std::visit([](const auto& one) { return one->owner; }, object);
-  if (owner == user || catalog.roles->IsSuperuser(owner)) return true;
-  const auto schema = std::ranges::find(catalog.schemas, SchemaOf(object), &SchemaDescriptor::id);
-  if (schema != catalog.schemas.end() && PrecedesBuiltIns(schema->name, catalog, session))
-    return true;
-  auto record = catalog.comments.find(NameRecordOf(NamedObjectOf(object, 0)));
-  if (record == catalog.comments.end()) record = catalog.comments.find(NameRecordOf(NamedObject()));
-  return record == catalog.comments.end() ||
-         ParseClusterFormat(record->second).value_or(added_in) < added_in;
 }
 
 void ForgetOldNames(kv::Txn* txn, const Relation& before, const Relation& after) {

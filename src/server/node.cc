@@ -83,7 +83,7 @@ Node::Node(NodeOptions options, NodeSeams seams)
       clock_(seams_.clock, options_.max_offset_us),
       clock_monitor_(
           options_.max_offset_us, [this](int64_t us) { clock_.set_offset_bound_us(us); },
-          [this](int64_t us) { clock_.set_trusted_base_us(us); }),
+          [this](hlc::TimeBases bases) { clock_.set_bases(bases); }),
       relay_(MakeRelay()),
       inquiries_(relay_.get(), seams_.store_executor,
                  static_cast<uint64_t>(seams_.clock->WallUs())),
@@ -457,8 +457,7 @@ void Node::Drain(Work done) {
 }
 
 absl::Status Node::CheckClock() {
-  const Clock& clock = clock_.clock();
-  absl::Status status = clock_monitor_.Check(clock.WallUs(), clock.MonotonicNs(), clock_.Latest());
+  absl::Status status = clock_monitor_.Check(clock_);
   LogClock(status);
   return status;
 }

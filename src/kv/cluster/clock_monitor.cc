@@ -11,6 +11,9 @@ namespace steno::cluster {
 namespace {
 
 constexpr char kJumpedReason[] = "the clock has jumped, and no other node has confirmed it yet";
+constexpr int64_t kClockJitterUs = 2'000;
+// After so long a silence, a peer may have stopped to wait for this node's clock.
+constexpr int64_t kMissedNs = 3'000'000'000;
 
 // Whether the sample took clearly longer than a recent one, and allows the same offset.
 bool IsHeldUp(const ClockSample& sample, const ClockSample& earlier) {
@@ -36,7 +39,8 @@ struct ClockVotes {
 void ClockMonitor::OnStart(int64_t used_us, int64_t monotonic_ns) {
   absl::MutexLock lock(&mu_);
   is_self_sufficient_ = false;
-  on_trusted_base_(trusted_base_us_ = used_us - monotonic_ns / 1000);
+  trusted_base_us_ = used_us - monotonic_ns / 1000;
+  on_bases_({.trusted_us = trusted_base_us_});
 }
 
 void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
@@ -53,6 +57,13 @@ void ClockMonitor::NoticeJump(int64_t wall_us, int64_t monotonic_ns) {
       for (auto& [node, peer] : samples_) peer.is_outdated = true;
       is_new_ = true;
       confirmed_ = false;
+      stepped_back_us_ = 0;
+    } else if (-step_us > kClockJitterUs && std::abs(step_us + loss_us) > kClockJitterUs) {
+      if (monotonic_ns - stepped_back_at_ns_ > kSampleLifeNs) stepped_back_us_ = 0;
+      stepped_back_us_ -= step_us;
+      stepped_back_at_ns_ = monotonic_ns;
+    } else if (step_us > kClockJitterUs) {
+      stepped_back_us_ = std::max<int64_t>(stepped_back_us_ - step_us - std::abs(loss_us), 0);
     }
   }
   last_wall_us_ = wall_us;
@@ -83,6 +94,45 @@ bool ClockMonitor::ClockIsGood(int64_t monotonic_ns) {
   return false;
 }
 
+bool ClockMonitor::HearsMinority(int64_t now_ns) const {
+  const auto heard = std::ranges::count_if(samples_, [now_ns](const auto& entry) {
+    return now_ns - entry.second.latest.at_ns <= kMissedNs;
+  });
+  return std::cmp_less(2 * heard, peer_count_.load(std::memory_order_relaxed));
+}
+
+// Requests get through again before the next ping does, so a node that was cut off cannot take the
+// silence of others to mean that they are down.
+bool ClockMonitor::MayServeNow(const Peer& peer, int64_t now_ns) const {
+  if (peer.is_outdated || peer.latest.OffsetAtLeastUs() > max_offset_us_) return false;
+  return now_ns - peer.latest.at_ns <= kSampleLifeNs || now_ns < cut_off_until_ns_ ||
+         HearsMinority(now_ns);
+}
+
+// A peer's estimate of this clock does not know of a recent step back, and a peer that has not
+// heard this node has none. So timestamps keep to the earlier clock, and to that peer's.
+int64_t ClockMonitor::KeepAheadUs(int64_t wall_us, int64_t now_ns) const {
+  int64_t ahead_us = now_ns - stepped_back_at_ns_ <= kSampleLifeNs ? stepped_back_us_ : 0;
+  int64_t room_us = max_offset_us_;
+  for (const auto& [node, peer] : samples_) {
+    const bool may_miss_this_node =
+        now_ns - peer.returned_at_ns <= kSampleLifeNs || now_ns - peer.latest.at_ns > kMissedNs;
+    if (!MayServeNow(peer, now_ns)) continue;
+    const int64_t gained_us = std::max<int64_t>(wall_us - now_ns / 1000 - peer.own_base_us, 0);
+    const int64_t least_offset_us = peer.precise.offset_us - peer.precise.rtt_us / 2 - gained_us;
+    if (may_miss_this_node && peer.serves) ahead_us = std::max(ahead_us, least_offset_us);
+    // Writes must stay within the uncertainty interval of the slowest reader.
+    room_us = std::min(room_us, AllowedOffsetUs(node) * 2 + least_offset_us);
+  }
+  return std::max<int64_t>(std::min(ahead_us, room_us), 0);
+}
+
+absl::Status ClockMonitor::Check(const hlc::HybridClock& clock) {
+  // In this order, so that a thread that is suspended in between moves no timestamp ahead.
+  const int64_t wall_us = clock.clock().WallUs();
+  return Check(wall_us, clock.clock().MonotonicNs(), clock.Latest());
+}
+
 absl::Status ClockMonitor::Check(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp hybrid) {
   absl::MutexLock lock(&mu_);
   // No ping tells that the last peer has fallen silent.
@@ -91,14 +141,20 @@ absl::Status ClockMonitor::Check(int64_t wall_us, int64_t monotonic_ns, kv::Time
     on_offset_bound_(offset_bound_us_ = max_offset_us_);
     has_narrowed_ = true;
   }
+  const bool was_suspended = monotonic_ns - last_monotonic_ns_ > kMissedNs;
   const bool was_good = std::exchange(good_, MayServe(wall_us, monotonic_ns, hybrid));
   if (good_) trusted_base_us_ = wall_us - monotonic_ns / 1000;
-  // Another thread may have taken a timestamp of the held time since `hybrid` was read.
-  if (good_ && !was_good) {
-    distrusted_until_ =
-        std::max({distrusted_until_, hybrid, kv::Timestamp::FromWall(wall_us).Prev()});
+  hlc::TimeBases bases{.trusted_us = trusted_base_us_};
+  if (good_) {
+    const int64_t ahead_us = KeepAheadUs(wall_us, monotonic_ns);
+    bases.least_us = wall_us + ahead_us - hlc::ClusterClock::PacedUs(monotonic_ns);
+    // Another thread may have taken too low a timestamp since `hybrid` was read.
+    if (!was_good || (was_suspended && ahead_us > kClockJitterUs)) {
+      distrusted_until_ =
+          std::max({distrusted_until_, hybrid, kv::Timestamp::FromWall(wall_us).Prev()});
+    }
   }
-  on_trusted_base_(trusted_base_us_);
+  on_bases_(bases);
   return good_ ? absl::OkStatus() : absl::UnavailableError(reason_);
 }
 
@@ -230,12 +286,17 @@ bool ClockMonitor::PeersAgree(int64_t now_ns) {
 }
 
 void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns,
-                           bool peer_has_replica) {
+                           bool peer_has_replica, bool peer_serves) {
   absl::MutexLock lock(&mu_);
+  if (HearsMinority(now_ns)) cut_off_until_ns_ = now_ns + kMissedNs;
   heard_ = true;
   const ClockSample sample{offset_us, rtt_us, now_ns};
   const auto [it, is_first] = samples_.try_emplace(peer);
+  if (is_first || it->second.is_outdated || now_ns - it->second.latest.at_ns > kMissedNs) {
+    it->second.returned_at_ns = now_ns;
+  }
   it->second.latest = sample;
+  it->second.serves = peer_serves;
   it->second.has_replica = peer_has_replica;
   it->second.shortest_rtt_us = std::min(it->second.shortest_rtt_us, rtt_us);
   const bool was_outdated = std::exchange(it->second.is_outdated, false);
@@ -258,13 +319,13 @@ void ClockMonitor::Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, i
 // one congested link would look like a lagging clock, and delay every commit.
 std::optional<ClockMonitor::Estimate> ClockMonitor::EstimateOf(const Peer& peer,
                                                                int64_t now_ns) const {
-  constexpr int64_t kJitterUs = 2'000;
-  if (peer.is_outdated || now_ns - peer.latest.at_ns > kSampleLifeNs) return std::nullopt;
-  if (peer.latest.OffsetAtLeastUs() > max_offset_us_) return std::nullopt;
+  if (!MayServeNow(peer, now_ns)) return std::nullopt;
   const int64_t symmetric_us = peer.shortest_rtt_us > kRoundTripMaxUs
                                    ? 0
-                                   : std::max<int64_t>(peer.shortest_rtt_us - kJitterUs, 0);
+                                   : std::max<int64_t>(peer.shortest_rtt_us - kClockJitterUs, 0);
   const int64_t offset_us = peer.precise.offset_us + (peer.precise.rtt_us - symmetric_us) / 2;
+  // Over a long silence only the wall clock keeps pace with the peer's.
+  if (now_ns - peer.latest.at_ns > kSampleLifeNs) return Estimate{.from_wall_us = offset_us};
   return Estimate{.from_wall_us = offset_us, .from_monotonic_us = offset_us + peer.own_base_us};
 }
 

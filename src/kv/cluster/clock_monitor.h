@@ -31,6 +31,9 @@
 // clock that has stepped back. Until the wall clock has passed it, the node would write above the
 // uncertainty interval of every reader, so it waits. StoreHealth ends a long wait (ADR 38).
 //
+// Commits wait for this node's clock as their nodes estimate it. While an estimate may be missing
+// or too high, this node keeps its timestamps ahead of its clock instead (KeepAheadUs).
+//
 // Pure: times come in. Thread-safe.
 #pragma once
 
@@ -51,6 +54,7 @@
 #include "absl/synchronization/mutex.h"
 #include "kv/api/peer_clock.h"
 #include "kv/api/types.h"
+#include "kv/hlc/hybrid_clock.h"
 
 namespace steno::cluster {
 
@@ -67,14 +71,13 @@ struct ClockSample {
 class ClockMonitor {
  public:
   // `on_offset_bound` gets each new offset bound in microseconds, before any Check relies on it.
-  // `on_trusted_base` gets the argument of HybridClock::set_trusted_base_us. Neither may call the
-  // monitor.
+  // `on_bases` gets the argument of HybridClock::set_bases. Neither may call the monitor.
   explicit ClockMonitor(
       int64_t max_offset_us, std::function<void(int64_t)> on_offset_bound = [](int64_t) {},
-      std::function<void(int64_t)> on_trusted_base = [](int64_t) {})
+      std::function<void(hlc::TimeBases)> on_bases = [](hlc::TimeBases) {})
       : max_offset_us_(max_offset_us),
         on_offset_bound_(std::move(on_offset_bound)),
-        on_trusted_base_(std::move(on_trusted_base)),
+        on_bases_(std::move(on_bases)),
         offset_bound_us_(max_offset_us) {}
 
   // A store has been opened. Until the clock is trusted, timestamps continue from `used_us`.
@@ -85,6 +88,7 @@ class ClockMonitor {
   // OK if the clock may be relied on now, else Unavailable with the reason.
   // `hybrid`: the highest time that the node's hybrid clock has given out or taken in.
   absl::Status Check(int64_t wall_us, int64_t monotonic_ns, kv::Timestamp hybrid);
+  absl::Status Check(const hlc::HybridClock& clock);
   // What the hybrid clock has given out up to this may be of a time when the clock was not good,
   // whoever looked at it then.
   kv::Timestamp distrusted_until() const;
@@ -95,15 +99,17 @@ class ClockMonitor {
   void ExpectPeers();
   // A ping was answered.
   void Observe(kv::NodeId peer, int64_t offset_us, int64_t rtt_us, int64_t now_ns,
-               bool peer_has_replica = true);
+               bool peer_has_replica = true, bool peer_serves = true);
+  // How many other nodes the cluster has now.
+  void SetPeerCount(size_t count) { peer_count_ = count; }
   void SetHasReplica(bool has_replica) { has_replica_ = has_replica; }
   void SetMaxOffsetOf(kv::NodeId peer, int64_t max_offset_us);
   // Whether the peer leads a range, and so takes the timestamps of writes from its own clock.
   void SetLeads(kv::NodeId peer, bool leads);
 
   std::map<kv::NodeId, ClockSample> Samples() const;
-  // Estimates the clocks of the peers that have answered lately and may serve. The arguments are
-  // this node's clocks.
+  // Estimates the clocks of the peers that may serve. A silent one counts only if this node may be
+  // the one that is cut off. The arguments are this node's clocks.
   std::vector<kv::PeerClock> PeerClocks(int64_t wall_us, int64_t monotonic_ns) const;
   // Returns at most the lowest of those, without a lock.
   int64_t SlowestClockUs(int64_t wall_us, int64_t monotonic_ns) const;
@@ -137,13 +143,15 @@ class ClockMonitor {
 
   const int64_t max_offset_us_;
   const std::function<void(int64_t)> on_offset_bound_;
-  const std::function<void(int64_t)> on_trusted_base_;
+  const std::function<void(hlc::TimeBases)> on_bases_;
   mutable absl::Mutex mu_;
   struct Peer {
     ClockSample latest;
     ClockSample precise;  // the latest that was not held up
     bool has_replica = false;
-    bool is_outdated = false;  // by a jump of this clock
+    bool serves = false;
+    bool is_outdated = false;    // by a jump of this clock
+    int64_t returned_at_ns = 0;  // its first answer after a start, a jump or a silence
     int64_t shortest_rtt_us = INT64_MAX;
     int64_t own_base_us = 0;  // this node's wall clock minus its monotonic one, at `precise`
   };
@@ -158,7 +166,16 @@ class ClockMonitor {
       return std::min(wall_us + from_wall_us, monotonic_ns / 1000 + from_monotonic_us);
     }
   };
-  std::optional<Estimate> EstimateOf(const Peer& peer, int64_t now_ns) const;
+  std::optional<Estimate> EstimateOf(const Peer& peer, int64_t now_ns) const
+      ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  bool HearsMinority(int64_t now_ns) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  bool MayServeNow(const Peer& peer, int64_t now_ns) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  int64_t KeepAheadUs(int64_t wall_us, int64_t now_ns) const ABSL_SHARED_LOCKS_REQUIRED(mu_);
+  std::atomic<size_t> peer_count_ = 0;
+  int64_t cut_off_until_ns_ ABSL_GUARDED_BY(mu_) = 0;
+  // The sum of the recent steps back that were too small for jumps, and the last one's time.
+  int64_t stepped_back_us_ ABSL_GUARDED_BY(mu_) = 0;
+  int64_t stepped_back_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
   void UpdateSlowest(int64_t now_ns) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   int64_t slowest_at_ns_ ABSL_GUARDED_BY(mu_) = 0;
   std::atomic<int64_t> slowest_from_wall_us_ = Estimate::kNeverUs;

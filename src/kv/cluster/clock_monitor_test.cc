@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -335,6 +336,68 @@ TEST(ClockMonitor, EstimatesTheSlowestClockThatMayServe) {
   clocks.Pass(2 * ClockMonitor::kSampleLifeNs);
   clocks.Check(&monitor);
   EXPECT_LT(lag_us(), 0);
+}
+
+class KeepingAhead : public testing::Test {
+ protected:
+  KeepingAhead() {
+    monitor_.SetPeerCount(2);
+    Look();
+  }
+  void Look() { EXPECT_TRUE(monitor_.Check(clock_).ok()); }
+  void Pong(uint32_t peer, int64_t ahead_ms, bool serves = true) {
+    monitor_.Observe(kv::NodeId(peer), ahead_ms * 1000, 0, machine_.MonotonicNs(), true, serves);
+    Look();
+  }
+  // Node 2 agrees with this clock, and node 3 is silent unless it has an offset.
+  void Pass(int seconds, std::optional<int64_t> third_ms) {
+    for (int i = 0; i < seconds; ++i) {
+      machine_.Advance(kSecondNs);
+      Pong(2, 0);
+      if (third_ms.has_value()) Pong(3, *third_ms);
+    }
+  }
+  int64_t AheadMs() const { return (clock_.TrustedUs() - machine_.WallUs()) / 1000; }
+
+  ManualClock machine_{1'000'000'000};
+  hlc::HybridClock clock_{&machine_, kOffsetUs};
+  ClockMonitor monitor_{kOffsetUs, [](int64_t) {},
+                        [this](hlc::TimeBases bases) { clock_.set_bases(bases); }};
+};
+
+TEST_F(KeepingAhead, OfAClockThatHasSteppedBackUntilAllEstimatesAreNewer) {
+  Pass(7, 0);
+  machine_.JumpWall(-200'000);
+  EXPECT_EQ(AheadMs(), 200) << "before the next look";
+  Look();
+  Pass(5, 0);
+  EXPECT_EQ(AheadMs(), 200);
+  Pass(1, 0);
+  EXPECT_EQ(AheadMs(), 0);
+}
+
+TEST_F(KeepingAhead, WithAServingPeerThatMayNotHaveHeardThisNode) {
+  Pass(7, 100);
+  EXPECT_EQ(AheadMs(), 0);
+  Pass(7, std::nullopt);
+  EXPECT_EQ(AheadMs(), 0);
+  Pong(3, 100, /*serves=*/false);
+  EXPECT_EQ(AheadMs(), 0);
+  Pong(3, 100);
+  EXPECT_EQ(AheadMs(), 100);
+  Pong(4, -450);
+  EXPECT_EQ(AheadMs(), 50) << "no further than the bound from the slowest";
+}
+
+TEST_F(KeepingAhead, ANodeThatIsCutOffReliesOnItsLastEstimates) {
+  Pass(7, 100);
+  Pong(2, -50);
+  machine_.Advance(60 * kSecondNs);
+  Look();
+  EXPECT_EQ(AheadMs(), 100);
+  EXPECT_GE(monitor_.distrusted_until().Next().wall_us(), machine_.WallUs());
+  EXPECT_EQ(monitor_.SlowestClockUs(machine_.WallUs(), machine_.MonotonicNs()),
+            machine_.WallUs() - 50'000);
 }
 
 TEST(ClockMonitor, OldSamplesDoNotCount) {

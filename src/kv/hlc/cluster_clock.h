@@ -20,6 +20,12 @@ class ClusterClock final : public Clock {
   // The floor loses one part in so many, which is more than a monotonic clock may drift.
   static constexpr int64_t kLossDivisor = 16;
 
+  // The monotonic clock at that pace.
+  static int64_t PacedUs(int64_t monotonic_ns) {
+    const int64_t us = monotonic_ns / 1000;
+    return us - us / kLossDivisor;
+  }
+
   // `machine` outlives this.
   explicit ClusterClock(const Clock* machine) : machine_(machine) {}
 
@@ -29,7 +35,7 @@ class ClusterClock final : public Clock {
   // 0 if there is none.
   int64_t FloorUs() const {
     const int64_t base_us = floor_base_us_.load(std::memory_order_acquire);
-    return base_us == kNoFloor ? 0 : base_us + PacedUs();
+    return base_us == kNoFloor ? 0 : base_us + PacedUs(MonotonicNs());
   }
   // By how much this clock is ahead of the machine's.
   int64_t LeadUs() const { return std::max<int64_t>(FloorUs() - MachineUs(), 0); }
@@ -40,7 +46,7 @@ class ClusterClock final : public Clock {
 
   // Never lowers it. REQUIRES: a trusted clock has shown `floor_us`, or leased that time.
   void RaiseFloor(int64_t floor_us) {
-    const int64_t base_us = floor_us - PacedUs();
+    const int64_t base_us = floor_us - PacedUs(MonotonicNs());
     int64_t current = floor_base_us_.load(std::memory_order_relaxed);
     while (current < base_us && !floor_base_us_.compare_exchange_weak(current, base_us)) {
     }
@@ -48,11 +54,6 @@ class ClusterClock final : public Clock {
 
  private:
   static constexpr int64_t kNoFloor = INT64_MIN;
-
-  int64_t PacedUs() const {
-    const int64_t us = MonotonicNs() / 1000;
-    return us - us / kLossDivisor;
-  }
 
   const Clock* const machine_;
   std::atomic<int64_t> floor_base_us_ = kNoFloor;

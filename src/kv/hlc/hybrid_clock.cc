@@ -14,9 +14,12 @@ Timestamp HybridClock::Now() {
 int64_t HybridClock::TrustedUs() const {
   // In this order, so that a thread that is suspended in between sees no step.
   const int64_t wall_us = clock_.WallUs();
-  const int64_t expected_us =
-      clock_.MonotonicNs() / 1000 + trusted_base_us_.load(std::memory_order_acquire);
-  return wall_us - expected_us <= max_offset_us_ / 2 ? wall_us : std::max<int64_t>(expected_us, 0);
+  const int64_t now_ns = clock_.MonotonicNs();
+  const int64_t expected_us = now_ns / 1000 + trusted_base_us_.load(std::memory_order_acquire);
+  const int64_t least_us =
+      ClusterClock::PacedUs(now_ns) + least_base_us_.load(std::memory_order_acquire);
+  const bool is_trusted = wall_us - expected_us <= max_offset_us_ / 2;
+  return std::max({is_trusted ? wall_us : expected_us, least_us, int64_t{0}});
 }
 
 int64_t HybridClock::TimeOfDayUs() {

@@ -33,6 +33,14 @@ namespace steno::hlc {
 // The bound on the difference between any two healthy nodes' clocks.
 inline constexpr int64_t kMaxOffsetUsDefault = 500'000;
 
+// What ClockMonitor's last look at the wall clock says about the time until its next.
+struct TimeBases {
+  // The last trusted time is this plus the monotonic clock. By default every wall clock is trusted.
+  int64_t trusted_us = INT64_MAX / 2;
+  // Timestamps are at least this plus ClusterClock::PacedUs.
+  int64_t least_us = INT64_MIN / 2;
+};
+
 class HybridClock {
  public:
   // `clock` outlives this. REQUIRES: max_offset_us > 0.
@@ -43,10 +51,12 @@ class HybridClock {
   // No less than Now() and the wall clock, trusted or not. Later timestamps may be lower.
   Timestamp NowOrWall() { return std::max(Now(), Timestamp::FromWall(clock_.WallUs())); }
   // The wall clock. If that is ahead of the last trusted time, continued on the monotonic clock, by
-  // more than half of max_offset, it returns that time instead.
+  // more than half of max_offset, it returns that time instead. Never below the least time.
   int64_t TrustedUs() const;
-  // That time is the monotonic clock plus `us`. Until the first call every wall clock is trusted.
-  void set_trusted_base_us(int64_t us) { trusted_base_us_.store(us, std::memory_order_release); }
+  void set_bases(TimeBases bases) {
+    trusted_base_us_.store(bases.trusted_us, std::memory_order_release);
+    least_base_us_.store(bases.least_us, std::memory_order_release);
+  }
   // The wall time of Now(), or the machine's if the two are more than max_offset apart, or the
   // cluster's clock leads it.
   int64_t TimeOfDayUs();
@@ -75,7 +85,8 @@ class HybridClock {
   ClusterClock clock_;
   const int64_t max_offset_us_;
   std::atomic<int64_t> offset_bound_us_;
-  std::atomic<int64_t> trusted_base_us_ = INT64_MAX / 2;
+  std::atomic<int64_t> trusted_base_us_ = TimeBases().trusted_us;
+  std::atomic<int64_t> least_base_us_ = TimeBases().least_us;
   std::atomic<uint64_t> latest_ = 0;
 };
 

@@ -31,11 +31,11 @@ TEST(HybridClock, ALeadShrinksToNothingAndLeavesTheTimeOfDayAlone) {
 TEST(HybridClock, FollowsAStepAheadOnlyOnceItIsTrusted) {
   ManualClock machine(1'000'000);
   HybridClock clock(&machine, 500'000);
-  clock.set_trusted_base_us(1'000'000);
+  clock.set_bases({.trusted_us = 1'000'000});
   machine.JumpWall(60'000'000);
   machine.Advance(1'000'000'000);
   EXPECT_EQ(clock.Now().wall_us(), 2'000'000);
-  clock.set_trusted_base_us(61'000'000);
+  clock.set_bases({.trusted_us = 61'000'000});
   EXPECT_EQ(clock.Now().wall_us(), 62'000'000);
 }
 

@@ -196,10 +196,7 @@ bool Messenger::SendSmallFirst(kv::NodeId to, std::string frame) {
 }
 
 uint64_t Messenger::TimeToTell() {
-  const Clock& clock = clock_->clock();
-  const bool good =
-      clock_monitor_->Check(clock.WallUs(), clock.MonotonicNs(), clock_->Latest()).ok();
-  return good ? clock_->Now().raw() : 0;
+  return clock_monitor_->Check(*clock_).ok() ? clock_->Now().raw() : 0;
 }
 
 Task<std::optional<kv::BatchResponse>> Messenger::Call(kv::NodeId to, kv::BatchRequest request) {
@@ -477,7 +474,8 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   // The peer read its clock about half of the round trip ago.
   const int64_t offset_us =
       static_cast<int64_t>(peer_wall_us) + rtt_us / 2 - clock_->clock().WallUs();
-  clock_monitor_->Observe(from, offset_us, rtt_us, now_ns, DecodeState(state).has_replica);
+  const NodeState told = DecodeState(state);
+  clock_monitor_->Observe(from, offset_us, rtt_us, now_ns, told.has_replica, !told.clock_bad);
   absl::MutexLock lock(&mu_);
   if (IsBanned(from)) return true;
   PeerStatus& peer = peers_[from];
@@ -488,7 +486,7 @@ bool Messenger::OnPong(kv::NodeId from, std::string_view body) {
   peer.unanswered_pings = 0;
   NoteRoundTrip(rtt_us, &peer);
   NoteSign(&peer);
-  peer.state = DecodeState(state);
+  peer.state = told;
   return true;
 }
 
@@ -584,6 +582,7 @@ void Messenger::Heartbeat() {
   const cluster::Share& leads = state.leads;
   {
     absl::MutexLock lock(&mu_);
+    clock_monitor_->SetPeerCount(peers_.size());
     for (auto& [peer, status] : peers_) NotePing(now_ns, &status);
     for (const auto& [peer, status] : peers_) {
       frames.emplace_back(peer, PingFrame(now_ns));

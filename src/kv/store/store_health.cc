@@ -41,9 +41,7 @@ absl::Status StoreHealth::CheckServing(kv::RangeId range) const {
 }
 
 absl::Status StoreHealth::CheckClock() const {
-  const Clock& clock = options_.clock->clock();
-  RETURN_IF_ERROR(
-      options_.clock_monitor->Check(clock.WallUs(), clock.MonotonicNs(), options_.clock->Latest()));
+  RETURN_IF_ERROR(options_.clock_monitor->Check(*options_.clock));
   if (is_self_sufficient_ || IsClockConfirmed()) return absl::OkStatus();
   return absl::UnavailableError("no other node has confirmed the clock yet");
 }

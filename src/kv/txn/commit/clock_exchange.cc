@@ -84,7 +84,9 @@ Task<void> ClockExchange::AwaitPast(kv::Timestamp ts) {
   if (!announced) Announce();
   // `ts` is within the bound of some serving clock, even if this one has stepped back since.
   const int64_t bound_us = clock_->offset_bound_us();
-  const int64_t ahead_us = std::min(ts.wall_us() - clock_->TrustedUs(), bound_us);
+  // The bound holds for the wall clock, which timestamps may keep ahead of.
+  const int64_t own_us = std::min(clock_->TrustedUs(), clock_->clock().WallUs());
+  const int64_t ahead_us = std::min(ts.wall_us() - own_us, bound_us);
   const int64_t wait_us = clock_->clock().TimerUsFor(ahead_us + bound_us + 1);
   // A lease renewal must not wait for the executor of statements.
   Executor* const executor = co_await CurrentExecutor{};

@@ -1,5 +1,5 @@
 // Regular expressions with the syntax, the matches and the groups of PostgreSQL, for SQL and for
-// login rules (ADR 44).
+// login rules (ADR 40).
 //
 //   pattern ─► syntax tree ─┬─► RE2          finds the match, and its groups if they are certain
 //                           └─► Automaton    divides other matches, and finds what RE2 cannot

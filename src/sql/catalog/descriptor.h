@@ -132,6 +132,9 @@ struct IndexDescriptor {
   // Not public yet, but its build has passed all rows (schema/index/surplus_entries.h).
   bool filled = false;
   IndexMethodId method = IndexMethodId::kBtree;
+  // Was public until an upgrade changed the values of its expressions, and is not repaired yet. Its
+  // constraint is still promised, but cannot be checked (upgrade/pattern_users.h).
+  bool stale = false;
 
   bool partial() const { return predicate_column != 0; }
 

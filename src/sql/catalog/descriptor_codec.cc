@@ -20,6 +20,7 @@ namespace {
 constexpr uint8_t kVirtualColumn = 2;
 constexpr uint8_t kOldPatterns = 4;  // added to the kind of a generated column
 constexpr uint8_t kFilledIndex = 2;  // in place of IndexDescriptor::primary
+constexpr uint8_t kStaleIndex = 4;   // added to that
 
 // The first byte of every descriptor: the version of the format, then the kind.
 constexpr uint8_t kDescriptorVersion = 7;
@@ -81,7 +82,8 @@ void WriteIndex(RecordWriter& w, const IndexDescriptor& index) {
   w.Varint(index.oid);
   w.String(index.name);
   w.Bool(index.unique);
-  w.U8(index.filled ? kFilledIndex : static_cast<uint8_t>(index.primary));
+  const int kind = index.filled ? kFilledIndex : static_cast<int>(index.primary);
+  w.U8(static_cast<uint8_t>(kind + (index.stale ? kStaleIndex : 0)));
   w.U8(static_cast<uint8_t>(index.state));
   w.Varint(index.columns.size());
   for (const IndexColumn& c : index.columns) {
@@ -324,8 +326,9 @@ class Reader : public RecordReader {
     index.name = String();
     index.unique = Bool();
     const uint8_t kind = U8();
-    index.filled = kind == kFilledIndex;
-    index.primary = kind != 0 && !index.filled;
+    index.primary = (kind & 1U) != 0;
+    index.filled = (kind & kFilledIndex) != 0;
+    index.stale = (kind & kStaleIndex) != 0;
     index.state = State();
     index.columns = List([&] {
       IndexColumn c;

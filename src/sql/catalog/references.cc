@@ -63,7 +63,7 @@ void VisitColumn(const TableDescriptor& table, ColumnDescriptor* column,
 
 void VisitIndex(IndexDescriptor* index, ReferenceVisitor* visitor) {
   auto& [id, oid, name, unique, primary, columns, state, hidden, included, predicate_column,
-         inverted, nulls_not_distinct, inherited_from, options, filled, method] = *index;
+         inverted, nulls_not_distinct, inherited_from, options, filled, method, stale] = *index;
   visitor->VisitId(&oid);
   visitor->VisitId(&inherited_from);
 }

@@ -173,6 +173,7 @@ Task<SqlStatus> RowWriter::Insert(std::vector<Row> rows) {
   CO_RETURN_IF_ERROR(checked);
   written_.inserted += static_cast<int64_t>(rows.size());
   if (partitions_ != nullptr) co_return co_await partitions_->Insert(rows, assumes_unique_);
+  CO_RETURN_IF_ERROR(CheckNoStaleKeys(*table_, {}, rows));
   if (table_->streamed) CO_RETURN_IF_ERROR(co_await CheckFitsSubscriber(rows, {}));
   if (WritesInBulk()) {
     CO_RETURN_IF_ERROR(co_await AddBulk(rows));
@@ -247,6 +248,7 @@ Task<SqlStatus> RowWriter::TakeUnlessConflict(std::span<const Row> rows,
     if (writes) written_.inserted += std::ranges::count(*inserted, true);
     co_return taken;
   }
+  CO_RETURN_IF_ERROR(CheckNoStaleKeys(*table_, {}, rows));
   for (const Row& row : rows) CO_RETURN_IF_ERROR(CheckEntrySizes(*table_, row));
   if (table_->streamed) CO_RETURN_IF_ERROR(co_await CheckFitsSubscriber(rows, {}));
   const std::vector<UniqueEntry> entries = UniqueEntriesOf(rows);
@@ -349,6 +351,8 @@ Task<SqlResult<std::optional<Row>>> RowWriter::FindExisting(
   const std::vector<UniqueEntry> entries = UniqueEntriesOf(std::span(&row, 1));
   for (const UniqueEntry& entry : entries) {
     if (std::find(index_ids.begin(), index_ids.end(), entry.index->id) == index_ids.end()) continue;
+    // Its entry may lead to a row that has another key by now.
+    if (entry.index->stale) CO_RETURN_IF_ERROR(CheckNoStaleKeys(*table_, {}, std::span(&row, 1)));
     auto found = co_await LockRowByUniqueKey(context_->txn, table_.get(), entry.index, entry.key);
     if (!found.has_value() || found->has_value()) co_return found;
   }
@@ -413,6 +417,7 @@ Task<SqlStatus> RowWriter::UpdateTogether(std::span<const Row> old_rows,
     CO_ASSIGN_OR_RETURN(completed, co_await AsStored(old_rows, new_rows, /*deletes=*/false));
     old_rows = completed;
   }
+  CO_RETURN_IF_ERROR(CheckNoStaleKeys(*table_, old_rows, new_rows));
   registration_.NoteChange(*table_, old_rows, new_rows);
   written_.updated += std::ssize(new_rows);
   for (size_t i = 0; i < new_rows.size(); ++i) {

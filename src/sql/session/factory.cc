@@ -168,10 +168,10 @@ SessionFactoryImpl::SessionFactoryImpl(kv::Db* db, Catalog* catalog, SessionFact
                 .txn_locks_max = options.txn_locks_max},
       rng_(options.rng) {
   activities_.set_started_micros(db->TimeOfDayUs() - kPostgresEpochUs);
-  own_sessions_.Spawn(options.executor,
-                      WatchIndexBuilds(db, is_migrating_, [this](IndexBuild build) {
-                        return ContinueIndexBuild(std::move(build));
-                      }));
+  own_sessions_.Spawn(
+      options.executor,
+      WatchIndexBuilds(db, options.cluster_settings, is_migrating_,
+                       [this](IndexBuild build) { return ContinueIndexBuild(std::move(build)); }));
   if (options.is_far_from_catalog != nullptr) {
     own_sessions_.Spawn(options.executor,
                         KeepLoginRecordsInUse(&services_, options.is_far_from_catalog));

@@ -1,4 +1,4 @@
-// Chooses between today's rules for regular expressions and those of release 0.5 (ADR 44). Until
+// Chooses between today's rules for regular expressions and those of release 0.5 (ADR 40). Until
 // the upgrade is finalized, every call follows 0.5, whichever node evaluates it. Pure.
 #pragma once
 

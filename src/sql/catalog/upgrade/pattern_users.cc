@@ -130,6 +130,15 @@ bool IndexUsesColumn(const IndexDescriptor& index, const ColumnDescriptor& colum
          std::ranges::count(index.columns, column.id, &IndexColumn::column_id) > 0;
 }
 
+// Such a column is computed when it is read, so its stored rows change with the rules.
+bool TestsChangedVirtualColumn(const TableDescriptor& table, const ConstraintDescriptor& check) {
+  return check.kind == ConstraintDescriptor::Kind::kCheck &&
+         std::ranges::any_of(table.columns, [&check](const ColumnDescriptor& column) {
+           return column.is_virtual && column.has_old_patterns &&
+                  std::ranges::count(check.column_ids, column.id) > 0;
+         });
+}
+
 class PatternProblemFinder {
  public:
   explicit PatternProblemFinder(const CatalogSnapshot& catalog) : catalog_(catalog) {}
@@ -139,15 +148,20 @@ class PatternProblemFinder {
       for (const ColumnDescriptor& column : table->columns) {
         if (column.has_old_patterns) AddColumn(*table, column);
       }
+      for (const IndexDescriptor& index : table->indexes) {
+        if (index.stale) AddIndex(*table, index);
+      }
       for (const ConstraintDescriptor& check : table->constraints) {
         if (check.validated || check.inherited_from != 0) continue;
-        AddCheck("TABLE", table->schema_id, table->name, check.name, check.check_expr);
+        if (TestsChangedVirtualColumn(*table, check) || Changes(check.check_expr)) {
+          AddCheck("TABLE", table->schema_id, table->name, check.name);
+        }
       }
     }
     for (const TypePtr& type : catalog_.types) {
       for (const TypeDescriptor::Check& check : type->checks) {
-        if (check.validated) continue;
-        AddCheck("DOMAIN", type->schema_id, type->name, check.name, check.expr);
+        if (check.validated || !Changes(check.expr)) continue;
+        AddCheck("DOMAIN", type->schema_id, type->name, check.name);
       }
     }
     return std::move(problems_);
@@ -186,25 +200,29 @@ class PatternProblemFinder {
           "Rows may be in the wrong partition, so queries read all partitions. Copy the rows into "
           "a new table");
     }
-    for (const IndexDescriptor& index : table.indexes) {
-      if (index.state == ElementState::kPublic || !IndexUsesColumn(index, column)) continue;
-      Add("Index " + QuoteIdentifier(index.name), table.schema_id, table.name,
-          fmt::format("It is not used until it has been rebuilt. If steno.jobs does not show that "
-                      "build, this reports why it fails: REINDEX INDEX {};",
-                      FullName(table.schema_id, index.name)));
-    }
   }
 
-  void AddCheck(std::string_view kind, DescriptorId schema_id, const std::string& owner,
-                const std::string& name, const StoredSql& condition) {
-    if (condition.empty()) return;
+  void AddIndex(const TableDescriptor& table, const IndexDescriptor& index) {
+    Add("Index " + QuoteIdentifier(index.name), table.schema_id, table.name,
+        fmt::format("Until it is rebuilt, queries do not use it, and its constraint takes no new "
+                    "keys. If steno.jobs shows no build, delete the rows that this reports, and "
+                    "repeat it: REINDEX INDEX {};",
+                    FullName(table.schema_id, index.name)));
+  }
+
+  bool Changes(const StoredSql& condition) {
+    if (condition.empty()) return false;
     if (!users_.has_value()) {
       std::vector<Relation> all;
       ForEachRelationList(
           catalog_, [&all](const auto& list) { all.insert(all.end(), list.begin(), list.end()); });
       users_.emplace(all);
     }
-    if (users_->ChangeOf(condition) != PatternChange::kResults) return;
+    return users_->ChangeOf(condition) == PatternChange::kResults;
+  }
+
+  void AddCheck(std::string_view kind, DescriptorId schema_id, const std::string& owner,
+                const std::string& name) {
     Add("Check " + QuoteIdentifier(name), schema_id, owner,
         fmt::format("Test the stored rows: ALTER {} {} VALIDATE CONSTRAINT {};", kind,
                     FullName(schema_id, owner), QuoteIdentifier(name)));
@@ -266,13 +284,17 @@ std::vector<DescriptorId> MarkPatternChanges(const PatternUsers& users, TableDes
     if (!column.hidden || table->is_partitioned()) continue;
     for (IndexDescriptor& index : table->indexes) {
       if (index.state == ElementState::kDeleteOnly || !IndexUsesColumn(index, column)) continue;
+      index.stale = index.stale || index.state == ElementState::kPublic;
       index.state = ElementState::kWriteOnly;
       index.filled = false;
-      stale.push_back(index.oid);
+      if (std::ranges::count(stale, index.oid) == 0) stale.push_back(index.oid);
     }
   }
   for (ConstraintDescriptor& check : table->constraints) {
-    if (users.ChangeOf(check.check_expr) == PatternChange::kResults) check.validated = false;
+    if (users.ChangeOf(check.check_expr) == PatternChange::kResults ||
+        TestsChangedVirtualColumn(*table, check)) {
+      check.validated = false;
+    }
   }
   return stale;
 }

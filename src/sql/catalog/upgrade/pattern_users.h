@@ -1,5 +1,5 @@
 // The definitions whose results may change when regular expressions stop following release 0.5
-// (ADR 44). Pure.
+// (ADR 40). Pure.
 #pragma once
 
 #include <map>

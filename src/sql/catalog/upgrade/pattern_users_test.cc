@@ -49,6 +49,7 @@ TEST(PatternUsers, MarksWhatCallsAPatternThroughFunctions) {
   }
   EXPECT_EQ(MarkPatternChanges(users, &table), std::vector<DescriptorId>{2});
   EXPECT_EQ(table.indexes[0].state, ElementState::kWriteOnly);
+  EXPECT_TRUE(table.indexes[0].stale);
   EXPECT_EQ(table.indexes[1].state, ElementState::kPublic);
   CatalogSnapshot catalog;
   catalog.tables.push_back(std::make_shared<const TableDescriptor>(table));

@@ -149,10 +149,17 @@ void RetireOldPatternsOf(const Relation& relation, const PatternUsers& users, kv
   } else if (const TablePtr stored = AsTable(relation)) {
     TableDescriptor table = *stored;
     for (const DescriptorId index : MarkPatternChanges(users, &table)) {
+      const IndexDescriptor& stale =
+          *std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
+      // Writers wait for the index of a constraint, and the oldest record is taken up first.
+      const bool is_urgent =
+          stale.unique ||
+          std::ranges::count(table.constraints, stale.id, &ConstraintDescriptor::index_id) > 0;
       const IndexBuild build = {.database = table.database_id,
                                 .table = table.id,
                                 .index = index,
                                 .user = table.owner,
+                                .seen_us = is_urgent ? 0 : 1,
                                 .repairs = true};
       txn->Put(IndexBuildKey(build), EncodeIndexBuild(build));
     }

@@ -1,8 +1,33 @@
 #include "sql/exec/write/entry_changes.h"
 
+#include <algorithm>
+
 #include "sql/catalog/rows/inverted_index.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
+
+SqlStatus CheckNoStaleKeys(const TableDescriptor& table, std::span<const Row> old_rows,
+                           std::span<const Row> new_rows) {
+  for (const IndexDescriptor& index : table.indexes) {
+    if (!index.stale) continue;
+    const bool excludes =
+        std::ranges::count(table.constraints, index.id, &ConstraintDescriptor::index_id) > 0;
+    if (!index.unique && !excludes) continue;
+    for (size_t i = 0; i < new_rows.size(); ++i) {
+      if (!HasEntry(table, index, new_rows[i])) continue;
+      const bool stays = !old_rows.empty() && HasEntry(table, index, old_rows[i]) &&
+                         IndexEntryOf(table, index, old_rows[i]).key ==
+                             IndexEntryOf(table, index, new_rows[i]).key;
+      if (stays) continue;
+      return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                          "index \"" + index.name + "\" takes no new keys until it is rebuilt")
+          .WithDetail("An upgrade has changed the results of its regular expression.")
+          .WithHint("Try again later. If steno.jobs shows no build, follow steno.problems.");
+    }
+  }
+  return {};
+}
 
 EntryChanges EntryChangesOf(const TableDescriptor& table, std::span<const Row> old_rows,
                             std::span<const Row> new_rows, RowVersion version) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/catalog/table_codec.h"
+#include "sql/types/sql_error.h"
 
 namespace steno::sql {
 
@@ -33,6 +34,11 @@ struct EntryChanges {
   std::vector<std::pair<kv::Key, std::string>> puts;
   bool moves_unique_keys = false;
 };
+
+// 55000 if a row needs a new entry in a stale index that has a constraint, where its conflicts
+// could be missed. `old_rows` are what the rows replace; empty for new rows.
+SqlStatus CheckNoStaleKeys(const TableDescriptor& table, std::span<const Row> old_rows,
+                           std::span<const Row> new_rows);
 
 // `new_rows[i]` replaces `old_rows[i]`.
 EntryChanges EntryChangesOf(const TableDescriptor& table, std::span<const Row> old_rows,

@@ -131,13 +131,15 @@ class Filler {
   bool lost() const { return lost_; }
 
  private:
+  Task<SqlStatus> ReadTable(TableDescriptor* table) {
+    CO_ASSIGN_OR_RETURN(*table, co_await ReadIndexedTable(context_.txn, &build_));
+    co_return SqlStatus();
+  }
+
   // As REINDEX does. The entries that are right stay, and keep their keys unique meanwhile.
   Task<SqlStatus> Repair() {
     TableDescriptor table;
-    Step read = [&]() -> Task<SqlStatus> {
-      CO_ASSIGN_OR_RETURN(table, co_await ReadIndexedTable(context_.txn, &build_));
-      co_return SqlStatus();
-    };
+    Step read = [this, &table] { return ReadTable(&table); };
     CO_RETURN_IF_ERROR(co_await CommitAtLast(std::move(read), {}, &context_));
     TableCheck::Options options{.repairs = true, .index = build_.index};
     options.progress = [this](int64_t) { return Pace(); };
@@ -501,11 +503,13 @@ Task<SqlStatus> Build(IndexBuild build, bool taken_over, SchemaContext* context)
       CO_ASSIGN_OR_RETURN(const std::optional<IndexBuild> known,
                           co_await ReadRecord(context->txn, &build, kv::LockStrength::kExclusive));
       // An upgrade was finalized meanwhile. The node that takes up the record completes the index.
-      if (known.has_value() && known->repairs && !build.repairs) co_return SqlStatus();
-      index->state = ElementState::kPublic;
-      index->filled = false;
+      index->stale = known.has_value() && known->repairs && !build.repairs;
+      if (!index->stale) {
+        index->state = ElementState::kPublic;
+        index->filled = false;
+        context->txn->Delete(IndexBuildKey(build));
+      }
       PutTable(std::move(table), context);
-      context->txn->Delete(IndexBuildKey(build));
       co_return SqlStatus();
     };
     built = co_await CommitAtLast(std::move(show), {}, context);

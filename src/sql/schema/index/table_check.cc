@@ -5,6 +5,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/temporary.h"
+#include "sql/schema/alter_table.h"
 #include "sql/schema/index/surplus_entries.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -117,7 +118,7 @@ Task<SqlStatus> TableCheck::MakeValid() {
   for (const IndexDescriptor* const index : Indexes()) {
     IndexDescriptor& valid = table.indexes[static_cast<size_t>(index - table_.indexes.data())];
     valid.state = ElementState::kPublic;
-    valid.filled = false;
+    valid.filled = valid.stale = false;
   }
   PutTable(std::move(table), &context_);
   co_return SqlStatus();
@@ -145,6 +146,14 @@ Task<SqlStatus> TableCheck::RunOnce() {
   const bool valid = std::ranges::all_of(
       indexes, [](const IndexDescriptor* index) { return index->state == ElementState::kPublic; });
   if (valid) co_return SqlStatus();
+  // Other values may overlap. No writer adds to a stale index, so the answer stands.
+  for (const ConstraintDescriptor& constraint : table_.constraints) {
+    if (constraint.kind != ConstraintDescriptor::Kind::kExclusion) continue;
+    const IndexDescriptor* const index = table_.FindIndex(constraint.index_id);
+    if (!index->stale || std::ranges::count(indexes, index) == 0) continue;
+    SchemaStep check = [&] { return CheckExclusion(&constraint, &table_, &context_); };
+    CO_RETURN_IF_ERROR(co_await RunUpkeepStep(std::move(check), IsTemporary(table_.id), &context_));
+  }
   SchemaStep step = [this] { return MakeValid(); };
   co_return co_await RunUpkeepStep(std::move(step), IsTemporary(table_.id), &context_);
 }

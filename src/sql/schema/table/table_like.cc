@@ -29,6 +29,7 @@ class IndexCopier {
     IndexDescriptor index = from;
     index.inherited_from = 0;
     index.state = ElementState::kPublic;
+    index.filled = index.stale = false;
     for (IndexColumn& part : index.columns) part.column_id = IdOf(part.column_id, true);
     for (uint32_t& id : index.included) id = IdOf(id, true);
     if (index.partial()) index.predicate_column = IdOf(index.predicate_column, false);
@@ -44,6 +45,7 @@ class IndexCopier {
     if (named) names += (names.empty() ? "" : "_") + column.name;
     if (!column.only_in_indexes()) return IdIn(table_, source_, id);
     ColumnDescriptor computed = column;
+    computed.has_old_patterns = false;
     computed.id = table_.next_column_id++;
     table_.columns.push_back(std::move(computed));
     return table_.columns.back().id;

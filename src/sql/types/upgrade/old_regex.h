@@ -1,5 +1,5 @@
 // Regular expressions as release 0.5 evaluates them: RE2's or Boost's groups, and \b as a word
-// boundary. Until an upgrade is finalized, all nodes must compute the same index entries (ADR 44).
+// boundary. Until an upgrade is finalized, all nodes must compute the same index entries (ADR 40).
 #pragma once
 
 #include <cstddef>

@@ -461,6 +461,27 @@ class ReplicationTest(unittest.TestCase):
             r.rows(self.steno, f"{alter} ENABLE")
             self.wait_for_error("the publisher has another log")
 
+    def test_another_log_after_the_copy_in(self) -> None:
+        alter = f"ALTER SUBSCRIPTION {self.name}"
+        with r.Postgres() as pg:
+            for url in (pg.url, self.steno):
+                r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
+            r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p "
+                               "WITH (enabled = false)")
+            self.addCleanup(r.rows, self.steno, f"{alter} DISABLE")
+            r.rows(pg.url, "INSERT INTO t VALUES (1)")
+            pg.back_up()
+            self.advance_log(pg.url, beyond=pg.url)
+            r.rows(self.steno, f"{alter} ENABLE")
+            r.wait_until_equal(pg.url, self.steno, "t")
+            r.rows(self.steno, f"{alter} DISABLE")
+            pg.restore()
+            r.rows(pg.url, "INSERT INTO t VALUES (2)")
+            for _ in range(3):
+                self.advance_log(pg.url, beyond=pg.url)
+            r.rows(self.steno, f"{alter} ENABLE")
+            self.wait_for_error("the publisher has another log")
+
     def test_silent_first_host_in(self) -> None:
         self.both("CREATE TABLE t (id int PRIMARY KEY)")
         r.rows(self.pg, "INSERT INTO t VALUES (1)")

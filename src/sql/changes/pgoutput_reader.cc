@@ -56,6 +56,7 @@ SqlResult<PgoutputMessage> ReadPgoutput(std::string_view bytes) {
   bool valid = true;
   if (message.type == 'B') {
     message.lsn = in.Int64();
+    message.commit_time = in.Int64();
   } else if (message.type == 'C') {
     in.Int8();
     in.Int64();

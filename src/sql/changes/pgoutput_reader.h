@@ -34,7 +34,7 @@ struct PgoutputMessage {
   // for a type, whose contents are not read.
   char type = 0;
   uint64_t lsn = 0;         // B: of the commit; C: of its end
-  int64_t commit_time = 0;  // C
+  int64_t commit_time = 0;  // B and C
   std::vector<uint32_t> relations;
   RemoteRelation relation;
   std::optional<RemoteRow> old_row;

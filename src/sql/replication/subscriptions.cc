@@ -202,6 +202,7 @@ class SubscriptionChange {
         }
         entry.copied = known->copied;
         entry.copied_lsn = known->copied_lsn;
+        entry.copied_time = known->copied_time;
       }
       subscription_.tables.push_back(std::move(entry));
     }
@@ -387,6 +388,7 @@ Task<SqlStatus> AdvanceSubscription(kv::Txn* txn, ReplicationCall call) {
   if (table == subscription->tables.end() || table->copied) co_return SubscriptionChanged();
   table->copied = true;
   table->copied_lsn = call.lsn;
+  table->copied_time = call.commit_time;
   PutSubscription(txn, *subscription);
   co_return SqlStatus();
 }

@@ -108,10 +108,12 @@ struct SourceCopy {
 
 class InitialCopy {
  public:
-  explicit InitialCopy(SubscriptionJob* job) : job_(*job) {}
+  using Tables = std::vector<Subscription::Table>;
 
-  // Returns the position of the snapshot.
-  Task<SqlResult<uint64_t>> Run() {
+  explicit InitialCopy(SubscriptionJob* job) : job_(*job), tables_(job->subscription.tables) {}
+
+  // Returns the subscription's tables, all of them copied.
+  Task<SqlResult<Tables>> Run() {
     CO_ASSIGN_OR_RETURN(const size_t lanes, co_await Plan());
     std::function<SqlStatus()> check = [this] { return Check(); };
     CO_ASSIGN_OR_RETURN(const auto exporter, co_await job_.Connect(/*replication=*/true, check));
@@ -122,14 +124,14 @@ class InitialCopy {
     if (idle_us == 0) co_return co_await CopyAtSnapshot(exporter.get(), lanes);
     const Promise<bool> kept;
     job_.scope->Spawn(job_.env.executor, KeepSlotInUse(idle_us / 4, kept));
-    const SqlResult<uint64_t> copied = co_await CopyAtSnapshot(exporter.get(), lanes);
+    SqlResult<Tables> copied = co_await CopyAtSnapshot(exporter.get(), lanes);
     copy_ended_ = true;
     co_await kept.GetFuture();
     co_return copied;
   }
 
  private:
-  Task<SqlResult<uint64_t>> CopyAtSnapshot(SourceConnection* exporter, size_t lanes) {
+  Task<SqlResult<Tables>> CopyAtSnapshot(SourceConnection* exporter, size_t lanes) {
     std::string create = fmt::format(
         "CREATE_REPLICATION_SLOT steno_copy_{} TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT",
         job_.status().lease.token);
@@ -142,7 +144,8 @@ class InitialCopy {
     for (const Promise<bool>& one : ended) job_.scope->Spawn(job_.env.executor, RunLane(one));
     for (const Promise<bool>& one : ended) co_await one.GetFuture();
     CO_RETURN_IF_ERROR(Check());
-    co_return lsn_;
+    absl::MutexLock lock(&mu_);
+    co_return tables_;
   }
 
   // The stream begins only after the copy, which may take longer than the publisher lets a slot be
@@ -302,9 +305,16 @@ class InitialCopy {
   Task<SqlStatus> CommitTable(const PendingTable* table, bool partitioned, SourceConnection* source,
                               LocalSession* session) {
     CO_RETURN_IF_ERROR(co_await CheckSourceUnchanged(&table->entry, partitioned, source));
+    CO_ASSIGN_OR_RETURN(const int64_t time, co_await ReadPublisherTime(&publisher_, source));
     CO_RETURN_IF_ERROR(
-        co_await session->Run(job_.Advance(table->entry.id, job_.origin.applied, lsn_)));
+        co_await session->Run(job_.Advance(table->entry.id, job_.origin.applied, lsn_, time)));
     CO_RETURN_IF_ERROR(co_await session->Run(std::string("COMMIT")));
+    absl::MutexLock lock(&mu_);
+    Subscription::Table& entry =
+        *std::ranges::find(tables_, table->entry.id, &Subscription::Table::id);
+    entry.copied = true;
+    entry.copied_lsn = lsn_;
+    entry.copied_time = time;
     co_return SqlStatus();
   }
 
@@ -356,6 +366,7 @@ class InitialCopy {
   std::string snapshot_;
   std::atomic<bool> copy_ended_ = false;
   absl::Mutex mu_;
+  Tables tables_ ABSL_GUARDED_BY(mu_);
   std::deque<std::vector<PendingTable>> groups_ ABSL_GUARDED_BY(mu_);
   std::optional<SqlError> error_ ABSL_GUARDED_BY(mu_);  // the first; it ends all lanes
 };
@@ -363,14 +374,10 @@ class InitialCopy {
 }  // namespace
 
 Task<SqlResult<std::vector<Subscription::Table>>> CopyPendingTables(SubscriptionJob* job) {
-  std::vector<Subscription::Table> tables = job->subscription.tables;
+  const std::vector<Subscription::Table>& tables = job->subscription.tables;
   if (std::ranges::all_of(tables, &Subscription::Table::copied)) co_return tables;
   InitialCopy copy(job);
-  CO_ASSIGN_OR_RETURN(const uint64_t lsn, co_await copy.Run());
-  for (Subscription::Table& table : tables) {
-    if (!std::exchange(table.copied, true)) table.copied_lsn = lsn;
-  }
-  co_return tables;
+  co_return co_await copy.Run();
 }
 
 }  // namespace steno::sql

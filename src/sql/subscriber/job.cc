@@ -118,13 +118,15 @@ Task<SqlResult<LocalTable>> SubscriptionJob::FindTable(Subscription::Table entry
 }
 
 BoundStatement SubscriptionJob::Advance(DescriptorId table, uint64_t previous_lsn, uint64_t lsn,
-                                        int64_t commit_time) const {
-  const bool may_store =
-      env.settings == nullptr || kv::HasFormat(*env.settings, ClusterFormat::kNinth);
+                                        int64_t time) const {
   return {
       "SELECT steno.advance_subscription($1, $2, $3, $4, $5, $6)",
       {std::to_string(subscription.oid), std::to_string(origin.generation), std::to_string(table),
-       LsnToText(previous_lsn), LsnToText(lsn), std::to_string(may_store ? commit_time : 0)}};
+       LsnToText(previous_lsn), LsnToText(lsn), std::to_string(StoresTimes() ? time : 0)}};
+}
+
+bool SubscriptionJob::StoresTimes() const {
+  return env.settings == nullptr || kv::HasFormat(*env.settings, ClusterFormat::kNinth);
 }
 
 }  // namespace steno::sql

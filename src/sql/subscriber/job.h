@@ -53,9 +53,12 @@ class SubscriptionJob {
                                                              SubscriptionWork work);
   // 42P01 if the table has been dropped.
   Task<SqlResult<LocalTable>> FindTable(Subscription::Table entry) const;
-  // Returns the call of steno.advance_subscription(). `commit_time` is as in Origin.
+  // Returns the call of steno.advance_subscription(). `time` becomes the table's `copied_time`, or
+  // the origin's `last_commit_time` if `table` is 0.
   BoundStatement Advance(DescriptorId table, uint64_t previous_lsn, uint64_t lsn,
-                         int64_t commit_time = 0) const;
+                         int64_t time) const;
+  // Whether the cluster's format has room for those times.
+  bool StoresTimes() const;
 
  private:
   std::atomic<bool> stopped_ = false;

@@ -184,19 +184,46 @@ Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
   CO_RETURN_IF_ERROR(CheckPublisherHasReached(position, publisher));
   // A Steno cluster has one log, and its slots are lost if a recovery discards commits.
   if (!publisher.is_steno) CO_RETURN_IF_ERROR(co_await CheckSkippedCommitsWereRead(job, source));
-  CheckedLog checked{.log = publisher.log};
+  CheckedLog checked{
+      .log = publisher.log, .is_standby = publisher.is_standby, .is_steno = publisher.is_steno};
   if (!publisher.is_standby) co_return std::move(checked);
   auto second = co_await ConnectToSameServer(job, source);
   if (second.has_value()) {
     checked.standby = *std::move(second);
-  } else {
-    // A subscription must work with a single WAL sender. If its stream goes on into a new timeline,
-    // the next connection takes the position for one of this timeline, and may refuse it.
-    CO_RETURN_IF_ERROR(job->CheckStop());
-    LOG_WARN("subscriber: cannot follow a standby's timeline subscription={} error={}",
-             job->subscription.name, second.error().message);
+    co_return std::move(checked);
   }
+  // The stream may go on into a new timeline unnoticed. Then only the time of its last commit keeps
+  // the next connection from taking the position for one of this timeline.
+  CO_RETURN_IF_ERROR(job->CheckStop());
+  if (!job->StoresTimes()) {
+    co_return errors::Make(sqlstate::kTooManyConnections,
+                           "cannot follow the publisher's timeline without a second WAL sender")
+        .WithDetail("The publisher is a standby, and " + second.error().message + ".")
+        .WithHint("Raise max_wal_senders there, or run steno cluster finalize.");
+  }
+  LOG_INFO("subscriber: cannot follow a standby's timeline subscription={} error={}",
+           job->subscription.name, second.error().message);
   co_return std::move(checked);
+}
+
+Task<SqlResult<int64_t>> ReadPublisherTime(const CheckedLog* checked, SourceConnection* source) {
+  if (checked->is_steno) co_return int64_t{0};
+  // A standby's commits have the times of another clock.
+  std::string query = fmt::format(
+      "SELECT (extract(epoch FROM greatest(clock_timestamp(){}) - '2000-01-01 00:00Z') * "
+      "1e6)::int8",
+      checked->is_standby ? ", pg_last_xact_replay_timestamp()" : "");
+  CO_ASSIGN_OR_RETURN(const SourceRows rows, co_await source->Query(std::move(query)));
+  int64_t time = 0;
+  if (rows.empty() || !absl::SimpleAtoi(rows[0].at(0).value_or(""), &time)) {
+    co_return errors::Make(sqlstate::kProtocolViolation, "the publisher sent an invalid time");
+  }
+  co_return time;
+}
+
+SqlStatus CheckCopyIncludes(const Subscription::Table& table, int64_t commit_time) {
+  if (table.copied_time == 0 || commit_time <= table.copied_time) return {};
+  return PublisherHasAnotherLog(table.copied_lsn);
 }
 
 Task<SqlStatus> CheckSameTimeline(const CheckedLog* checked) {

@@ -17,6 +17,8 @@ inline constexpr std::string_view kPublisherIsBehind = "the publisher is behind 
 
 struct CheckedLog {
   PublisherLog log;
+  bool is_standby = false;
+  bool is_steno = false;
   // A second connection if the publisher is a standby, whose stream can go on into a new timeline
   // without a sign.
   std::unique_ptr<SourceConnection> standby = nullptr;
@@ -27,6 +29,13 @@ struct CheckedLog {
 Task<SqlResult<CheckedLog>> CheckPublisherLog(const SubscriptionJob* job,
                                               const std::vector<Subscription::Table>* tables,
                                               SourceConnection* source);
+
+// Returns a time that none of the publisher's commits has passed, or 0 if it has only one log.
+Task<SqlResult<int64_t>> ReadPublisherTime(const CheckedLog* checked, SourceConnection* source);
+
+// For a commit before the table's `copied_lsn`, which is skipped because the copy includes it. One
+// that was made after the copy cannot belong to the log that was copied.
+SqlStatus CheckCopyIncludes(const Subscription::Table& table, int64_t commit_time);
 
 // Fails with 08006 if a position that was received before the call may belong to another timeline.
 Task<SqlStatus> CheckSameTimeline(const CheckedLog* checked);

@@ -185,6 +185,9 @@ class StreamApplier {
     CO_RETURN_IF_ERROR(status);
     if (message.type == 'B') {
       Begin(message.lsn);
+      local_time_ = message.commit_time;
+    } else if (message.type == 'O') {
+      local_time_ = 0;
     } else if (message.type == 'C') {
       complete_ = std::max(complete_, message.lsn);
       commit_time_ = message.commit_time;
@@ -249,7 +252,11 @@ class StreamApplier {
     if (commit_lsn_ == job_.subscription.skip_lsn) co_return table;
     const SqlStatus mapped = co_await MapTarget(id, &target);
     CO_RETURN_IF_ERROR(mapped);
-    if (target.entry == nullptr || commit_lsn_ < target.entry->copied_lsn) co_return table;
+    if (target.entry == nullptr) co_return table;
+    if (commit_lsn_ < target.entry->copied_lsn) {
+      CO_RETURN_IF_ERROR(CheckCopyIncludes(*target.entry, local_time_));
+      co_return table;
+    }
     if (!target.table.has_value()) {
       CO_ASSIGN_OR_RETURN(target.local, co_await job_.FindTable(*target.entry));
       CO_RETURN_IF_ERROR(co_await ReadGeneratedColumns(id, &target));
@@ -449,6 +456,8 @@ class StreamApplier {
   uint64_t complete_ = 0;        // all transactions before it have been read
   uint64_t commit_lsn_ = 0;      // of the source transaction that is being read; 0 between two
   int64_t commit_time_ = 0;      // of the last source transaction that was read
+  // The commit time of the one that is being read. 0 if it has that of its origin's clock.
+  int64_t local_time_ = 0;
   bool reply_due_ = false;
   int64_t opened_us_ = 0;
   int64_t heard_us_ = 0;

@@ -1,5 +1,7 @@
 #include "sql/catalog/replication/replication_records.h"
 
+#include <algorithm>
+
 #include "kv/api/keys.h"
 #include "kv/api/placement_records.h"
 #include "sql/catalog/catalog.h"
@@ -100,8 +102,12 @@ Subscription ReadSubscriptionFields(RecordReader& r, DescriptorId oid) {
   const auto table = [&] {
     return Subscription::Table{r.Id(), r.String(), r.String(), r.Bool(), ReadPosition(r)};
   };
-  return {oid,          r.Id(),   r.Id(),   r.String(),      r.String(),    r.String(),
-          r.List(text), r.Bool(), r.Bool(), ReadPosition(r), r.List(table), !r.AtEnd() && r.Bool()};
+  Subscription subscription{oid,        r.Id(),          r.Id(),        r.String(),
+                            r.String(), r.String(),      r.List(text),  r.Bool(),
+                            r.Bool(),   ReadPosition(r), r.List(table), !r.AtEnd() && r.Bool()};
+  if (r.AtEnd()) return subscription;
+  for (Subscription::Table& entry : subscription.tables) entry.copied_time = r.Signed();
+  return subscription;
 }
 
 // An entry is ignored if it was written for another name of the table.
@@ -333,7 +339,12 @@ void PutSubscription(kv::Txn* txn, const Subscription& subscription) {
     w.Bool(table.copied);
     WritePositions(w, {table.copied_lsn});
   }
-  if (subscription.skips_replicated) w.Bool(true);
+  const bool has_times = std::ranges::any_of(
+      subscription.tables, [](const Subscription::Table& table) { return table.copied_time != 0; });
+  if (subscription.skips_replicated || has_times) w.Bool(subscription.skips_replicated);
+  if (has_times) {
+    for (const Subscription::Table& table : subscription.tables) w.SignedVarint(table.copied_time);
+  }
   txn->Put(ReplicationKey("subscription", subscription.oid), w.Take());
   RecordWriter ids = BeginReplicationRecord('i', subscription.oid);
   ids.Varint(subscription.tables.size());

@@ -88,6 +88,8 @@ struct Subscription {
     bool copied = false;
     uint64_t copied_lsn = 0;  // the copy includes all commits before it
     uint32_t source_id = 0;   // its OID at the source; 0 if it is not recorded
+    // The publisher's time at the end of the copy. 0: not known, as always before cluster format 9.
+    int64_t copied_time = 0;
   };
 
   DescriptorId oid = 0;

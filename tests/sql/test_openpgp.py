@@ -101,14 +101,6 @@ class OpenPgpTest(unittest.TestCase):
                 self.steno, f"bool_and(pgp_sym_decrypt({encrypt}, 'k') = repeat('x', n)) "
                 "FROM generate_series(32720, 32800) AS n"))
 
-    def test_messages_of_postgres_that_end_with_the_buffer_of_the_library(self) -> None:
-        for length, options in ((32755, ""), (65521, ""), (32755, "sess-key=1, cipher-algo=aes256"),
-                                (32755, "s2k-mode=1")):
-            message = self.value(self.postgres, f"pgp_sym_encrypt(repeat('x', {length}), 'k', '{options}')")
-            self.assertEqual("x" * length, self.value(self.steno, f"pgp_sym_decrypt('{message}', 'k')"))
-            corrupt = f"{message[:9000]}{int(message[9000], 16) ^ 1:x}{message[9001:]}"
-            self.assertEqual("39000", self.error(self.steno, f"pgp_sym_decrypt_bytea('{corrupt}', 'k')")[0])
-
     def test_corrupt_messages_fail_without_a_log_line(self) -> None:
         message = bytes.fromhex(self.value(self.postgres, "pgp_sym_encrypt('some secret', 'k')")[2:])
         for at in range(20, len(message)):

@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "sql/types/errors.h"
-#include "sql/types/openpgp/integrity.h"
 #include "sql/types/openpgp/library.h"
 
 namespace steno::sql::openpgp {
@@ -98,38 +97,16 @@ SqlResult<std::string> IdOf(const Key& key) {
 }
 
 // REQUIRES: the message has a recipient. RNP also returns the data of one that is not encrypted.
-// With `password`, it verifies the integrity itself where RNP does not get to that.
-SqlResult<std::string> Decrypt(const Context& context, std::string_view message,
-                               std::string_view password) {
+SqlResult<std::string> Decrypt(const Context& context, std::string_view message) {
   const Input input(message);
   Output output;
   const rnp_result_t result = rnp_decrypt(context.get(), input.get(), output.get());
   if (result == RNP_ERROR_BAD_STATE) {
-    if (!password.empty() && IsIntact(message, password)) return output.Take(RNP_SUCCESS, kCorrupt);
     return Failure(kCorrupt).WithDetail(
         "The integrity of the message could not be verified. This also happens to an intact "
         "message whose encrypted content is an exact multiple of 32 KiB.");
   }
   return output.Take(result, kCorrupt);
-}
-
-// Without `verifies_itself`, it fails wherever RNP alone does.
-SqlResult<std::string> DecryptByPassword(std::string_view message, std::string_view password,
-                                         bool verifies_itself) {
-  ASSIGN_OR_RETURN(const Recipients recipients, RecipientsOf(message));
-  if (recipients.passwords == 0) return Failure(kCorrupt);
-  // It answers once, so that nested messages cannot multiply the work.
-  const auto provide = [](rnp_ffi_t, void* pending, rnp_key_handle_t, const char*, char* buffer,
-                          size_t size) {
-    const std::string_view answer = std::exchange(*static_cast<std::string_view*>(pending), {});
-    if (answer.empty() || answer.size() >= size) return false;
-    buffer[answer.copy(buffer, size)] = '\0';
-    return true;
-  };
-  ASSIGN_OR_RETURN(const Context context, NewContext());
-  std::string_view pending = password;
-  RETURN_IF_ERROR(Check(rnp_ffi_set_pass_provider(context.get(), provide, &pending)));
-  return Decrypt(context, message, verifies_itself ? password : "");
 }
 
 struct Layout {
@@ -198,7 +175,7 @@ SqlResult<Layout> ReadableLayout(const Context& context, std::string_view data,
   for (const Layout& layout :
        {Layout{options}, Layout{options, "-"}, Layout{uncompressed}, Layout{uncompressed, "-"}}) {
     ASSIGN_OR_RETURN(const std::string trial, Encrypt(context, data, layout, nullptr, "trial"));
-    if (DecryptByPassword(trial, "trial", /*verifies_itself=*/false).has_value()) return layout;
+    if (DecryptWithPassword(trial, "trial").has_value()) return layout;
   }
   return Failure("the encrypted message could not be read back");
 }
@@ -217,7 +194,19 @@ SqlResult<std::string> EncryptWithPassword(std::string_view data, std::string_vi
 SqlResult<std::string> DecryptWithPassword(std::string_view message, std::string_view password) {
   RETURN_IF_ERROR(CheckPassword(password));
   const LibraryCall call;
-  return DecryptByPassword(message, password, /*verifies_itself=*/true);
+  ASSIGN_OR_RETURN(const Recipients recipients, RecipientsOf(message));
+  if (recipients.passwords == 0) return Failure(kCorrupt);
+  // It answers once, so that nested messages cannot multiply the work.
+  const auto provide = [](rnp_ffi_t, void* pending, rnp_key_handle_t, const char*, char* buffer,
+                          size_t size) {
+    const std::string_view answer = std::exchange(*static_cast<std::string_view*>(pending), {});
+    if (answer.empty() || answer.size() >= size) return false;
+    buffer[answer.copy(buffer, size)] = '\0';
+    return true;
+  };
+  ASSIGN_OR_RETURN(const Context context, NewContext());
+  RETURN_IF_ERROR(Check(rnp_ffi_set_pass_provider(context.get(), provide, &password)));
+  return Decrypt(context, message);
 }
 
 SqlResult<std::string> EncryptWithKey(std::string_view data, std::string_view public_key,
@@ -254,7 +243,7 @@ SqlResult<std::string> DecryptWithKey(std::string_view message, std::string_view
   if (recipients.keys.empty()) return Failure(kCorrupt);
   ASSIGN_OR_RETURN(const std::string id, IdOf(key));
   if (std::ranges::count(recipients.keys, id) == 0) return Failure("Wrong key");
-  return Decrypt(context, message, /*password=*/"");
+  return Decrypt(context, message);
 }
 
 SqlResult<std::string> KeyId(std::string_view key_or_message) {

@@ -78,6 +78,7 @@ class PrivilegesTest(unittest.TestCase):
             CREATE FUNCTION rows() RETURNS bigint LANGUAGE sql SECURITY DEFINER AS 'SELECT count(*) FROM t';
             REVOKE EXECUTE ON FUNCTION one, rows FROM public;
             REVOKE TEMP ON DATABASE defaultdb FROM public""")
+        ann.run("PREPARE clock AS SELECT now()")
         root = self.enterContext(c.Client(second))
         cancel = f"SELECT pg_cancel_backend({root.run('SELECT pg_backend_pid()')})"
         for given, taken, sql in (
@@ -85,6 +86,9 @@ class PrivilegesTest(unittest.TestCase):
                  "SELECT one()"),
                 ("GRANT EXECUTE ON FUNCTION rows() TO ann", "REVOKE EXECUTE ON FUNCTION rows() FROM ann",
                  "SELECT rows()"),
+                *((f"GRANT EXECUTE ON FUNCTION now() TO {role}",
+                   f"REVOKE EXECUTE ON FUNCTION now() FROM {role}", "EXECUTE clock")
+                  for role in ("public", "ann")),
                 ("GRANT USAGE ON SEQUENCE s TO ann", "REVOKE USAGE ON SEQUENCE s FROM ann",
                  "SELECT currval('s')"),
                 ("GRANT UPDATE ON t TO ann", "REVOKE UPDATE ON t FROM ann",

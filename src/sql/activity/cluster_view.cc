@@ -14,6 +14,7 @@
 #include "sql/activity/activity.h"
 #include "sql/activity/process_id.h"
 #include "sql/activity/wait_graph.h"
+#include "sql/catalog/catalog.h"
 #include "sql/services/advisory_locks.h"
 #include "sql/services/statement_stats.h"
 #include "sql/services/statistics.h"
@@ -32,6 +33,7 @@ enum InquiryKind : uint8_t {
   kResetStatements = 3,
   kCancelByKey = 4,
   kClaimTables = 5,
+  kBuiltinPrivileges = 6,
 };
 
 // In the topics of kLook. Without it, a node of release 0.5 omits the ids of the sessions' roles.
@@ -235,6 +237,13 @@ Task<void> ClusterView::ResetStatements(uint32_t user, uint32_t database, int64_
       Message(kResetStatements, {int64_t{user}, int64_t{database}, query}));
 }
 
+Task<void> ClusterView::AnnounceBuiltinPrivileges(kv::Timestamp changed_at) {
+  sources_.catalog->ForgetBuiltinPrivileges(changed_at);
+  if (sources_.access == nullptr) co_return;
+  co_await sources_.access->AskOthers(
+      Message(kBuiltinPrivileges, {static_cast<int64_t>(changed_at.raw())}));
+}
+
 Task<void> ClusterView::TellClaims(NodeClaims told) {
   if (sources_.access == nullptr) co_return;
   std::vector<int64_t> numbers = {told.node};
@@ -274,6 +283,9 @@ Task<std::string> ClusterView::Answer(std::string question) {
       break;
     case kResetStatements:
       if (n.size() == 3) sources_.statements->Reset(small(0), small(1), n[2]);
+      break;
+    case kBuiltinPrivileges:
+      sources_.catalog->ForgetBuiltinPrivileges(kv::Timestamp(static_cast<uint64_t>(n[0])));
       break;
     case kClaimTables: {
       constexpr size_t kFields = 3;

@@ -23,6 +23,7 @@ namespace steno::sql {
 
 class Activities;
 class AdvisoryLocks;
+class Catalog;
 class StatementStats;
 class Statistics;
 class TableLocks;
@@ -38,6 +39,7 @@ class ClusterView {
     const Statistics* statistics = nullptr;
     StatementStats* statements = nullptr;
     TableLocks* table_locks = nullptr;
+    Catalog* catalog = nullptr;
   };
   explicit ClusterView(const Sources& sources) : sources_(sources) {}
 
@@ -66,6 +68,9 @@ class ClusterView {
   Task<void> EndSessionsIn(uint32_t database);
   // StatementStats::Reset on all nodes that can be reached.
   Task<void> ResetStatements(uint32_t user, uint32_t database, int64_t query);
+
+  // Catalog::ForgetBuiltinPrivileges on all nodes that can be reached.
+  Task<void> AnnounceBuiltinPrivileges(kv::Timestamp changed_at);
 
   // Tells all nodes which tables this one's sessions claim: see table_locks.h.
   Task<void> TellClaims(NodeClaims told);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "kv/api/keys.h"
+#include "sql/catalog/access/builtin_access.h"
 #include "sql/catalog/access/final_access.h"
 #include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/access/past_access.h"
@@ -403,6 +404,7 @@ Task<SqlResult<RolesPtr>> Catalog::LoadRoles(kv::Txn* txn) {
     absl::MutexLock lock(&mu_);
     // A slow reader must not put older ones back.
     if (roles_ == nullptr || AreAtLeastAsNew(*roles, *roles_)) {
+      if (roles_ != nullptr && !HaveSameBuiltinAcls(*roles, *roles_)) ++builtins_epoch_;
       roles_ = roles;
       roles_old_ = txn->read_timestamp() < forgotten_at_;
     }

@@ -30,6 +30,7 @@
 // Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -107,6 +108,16 @@ class Catalog {
   // The same, but null if this node knows of a later change.
   RolesPtr CachedRolesUnlessOld() ABSL_LOCKS_EXCLUDED(mu_);
 
+  // No guard proves that PUBLIC may still call a built-in function (ADR 41). So plans are kept
+  // only until this number changes. It must be read before the roles.
+  uint64_t builtins_epoch() const { return builtins_epoch_.load(); }
+  // Privileges on built-in objects have changed at `changed_at`, through any node.
+  void ForgetBuiltinPrivileges(kv::Timestamp changed_at) ABSL_LOCKS_EXCLUDED(mu_);
+  // A node may miss that call. So every few seconds this returns true to one caller, which starts
+  // RefreshRoles in the background.
+  bool ClaimRolesRefresh(int64_t now_micros);
+  Task<void> RefreshRoles(kv::Db* db) ABSL_LOCKS_EXCLUDED(mu_);
+
   // The descriptor turned out to be old.
   void Forget(DescriptorId id) ABSL_LOCKS_EXCLUDED(mu_);
   // Forgets what is stored under these keys. `now` is as for ForgetAll.
@@ -149,6 +160,8 @@ class Catalog {
   using NameKey = std::tuple<DescriptorId, std::string, std::string>;
   std::unique_ptr<Catalog> past_roles_;  // with present_: caches the roles of the past
   SnapshotCache snapshots_{nullptr};
+  std::atomic<uint64_t> builtins_epoch_ = 0;
+  std::atomic<int64_t> next_refresh_micros_ = 0;
   absl::Mutex mu_;
   std::map<NameKey, DescriptorId> ids_ ABSL_GUARDED_BY(mu_);
   // The names of schemas, as they were read last.

@@ -147,6 +147,8 @@ const Roles* CatalogView::FindRoles(DescriptorId user) {
     need_roles_ = true;
     return nullptr;
   }
+  // Roles that the transaction has read itself may be older than the epoch.
+  if (user == kPublicRole) return roles_cached_ ? roles_.get() : FindRoles(kRootRoleId);
   const StoredRoles& stored = roles_->stored();
   UseRolesVersion(kRolesId, stored.changed_at);
   for (const DescriptorId subject : {user, scope_.database_id}) {

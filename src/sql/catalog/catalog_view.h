@@ -202,7 +202,8 @@ class CatalogView final : public NameSource {
   // The name of the schema, as far as a relation was found in it under its name; else "".
   std::string SchemaName(DescriptorId id) const;
   // Returns the roles; null and a need while not loaded. The plan then depends on what `user` may
-  // do in this database, so callers must ask about no other role.
+  // do in this database, so callers must ask about no other role. kPublicRole is only for questions
+  // about built-in objects, which need no guard: see Catalog::builtins_epoch.
   const Roles* FindRoles(DescriptorId user);
   // What others than its owner may do with a relation that was found here. For a built-in one,
   // FindRoles must come first.

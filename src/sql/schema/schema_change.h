@@ -44,6 +44,7 @@ struct SchemaChanges {
   std::vector<kv::Span> created;
   std::vector<kv::Span> dropped;
   bool changed = false;
+  bool changed_builtin_privileges = false;  // all nodes must hear of the commit
   // One that was dropped by force: whoever has come to it meanwhile is to go. 0: none.
   DescriptorId left_database = 0;
   // Labels that the transaction has added to enums, by their places: they cannot be used before the

@@ -37,7 +37,7 @@ class PlanCache {
     PlanPtr plan;
     std::shared_ptr<const QuickPoint> quick;  // PreparedStatement::quick
     std::vector<NamedType> types;             // PreparedStatement::types
-    uint64_t stats_epoch = 0;                 // of the statistics that the plan rests on
+    uint64_t stats_epoch = 0;                 // of the statistics and built-in privileges
     ForValues for_values;
     StatementCountsPtr counts;  // null: its runs were not counted yet
     // Has no plan without its literals, or none that can be kept.

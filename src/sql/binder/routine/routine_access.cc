@@ -27,16 +27,27 @@ bool ChecksCalls(const BindContext& context) {
          context.mode.purpose != kInspect && context.mode.purpose != kRewrite;
 }
 
-SqlStatus CheckBuiltinAcl(const Roles& roles, DescriptorId database, DescriptorId user,
-                          uint32_t oid) {
-  if (!BuiltinAccessOf(roles, database).has_functions()) return {};
-  const BuiltinFunction* const function = FindBuiltinFunction(oid);
-  if (function == nullptr) return {};
-  return CheckMayUseBuiltin(roles, database, user, function->object);
+// Only an object that is closed to PUBLIC makes the plan depend on the roles, which costs a read.
+SqlStatus CheckBuiltinObject(CatalogView* view, DescriptorId user, const BuiltinObject& object) {
+  const DescriptorId database = view->scope().database_id;
+  const Roles* const roles = view->FindRolesForPublic();
+  if (roles == nullptr) return NeedsLoading();
+  if (BuiltinAccessOf(*roles, database).IsOpenToAll(object)) return {};
+  return CheckMayUseBuiltin(*view->FindRoles(user), database, user, object);
 }
 
-SqlStatus CheckSchemaOfExtension(std::string_view extension, const Roles& roles, DescriptorId user,
-                                 CatalogView* view) {
+SqlStatus CheckBuiltinAcl(CatalogView* view, DescriptorId user, uint32_t oid) {
+  const Roles* const roles = view->FindRolesForPublic();
+  if (roles == nullptr) return NeedsLoading();
+  if (!BuiltinAccessOf(*roles, view->scope().database_id).has_functions()) return {};
+  const BuiltinFunction* const function = FindCalledBuiltin(oid);
+  return function == nullptr ? SqlStatus() : CheckBuiltinObject(view, user, function->object);
+}
+
+SqlStatus CheckSchemaOfExtension(std::string_view extension, DescriptorId user, CatalogView* view) {
+  const Roles* const found = view->FindRoles(user);
+  if (found == nullptr) return NeedsLoading();
+  const Roles& roles = *found;
   const DescriptorId database = view->scope().database_id;
   // Only the whole catalog says where an extension is.
   const bool may_be_closed = std::ranges::any_of(roles.stored().places, [&](const auto& place) {
@@ -54,37 +65,28 @@ SqlStatus CheckSchemaOfExtension(std::string_view extension, const Roles& roles,
 
 SqlStatus CheckMayExecuteBuiltin(const BindContext& context, std::string_view name, uint32_t oid) {
   if (!ChecksCalls(context) || IsCalledBySyntax(name)) return {};
-  const Roles* const roles = context.view->FindRoles(context.invoker);
-  if (roles == nullptr) return NeedsLoading();
-  const DescriptorId database = context.view->scope().database_id;
-  RETURN_IF_ERROR(CheckBuiltinAcl(*roles, database, context.invoker, oid));
+  RETURN_IF_ERROR(CheckBuiltinAcl(context.view, context.invoker, oid));
   if (context.mode.in_stored_text || context.user != context.invoker) return {};
   const BuiltinFunction* const function = FindBuiltinFunction(oid);
   // Overloads for an extension's type are also chosen for names that pg_catalog has.
   if (function == nullptr || function->extension.empty() ||
       std::ranges::any_of(function->params, IsExtensionType))
     return {};
-  return CheckSchemaOfExtension(function->extension, *roles, context.invoker, context.view);
+  return CheckSchemaOfExtension(function->extension, context.invoker, context.view);
 }
 
 SqlStatus CheckMayNameSchema(const BindContext& context, const ast::FunctionCall& call) {
   if (call.name.size() != 2 || !ChecksCalls(context) || context.mode.in_stored_text) return {};
   const bool is_catalog = call.name[0] == "pg_catalog";
   if (!is_catalog && call.name[0] != "information_schema") return {};
-  const Roles* const roles = context.view->FindRoles(context.invoker);
-  if (roles == nullptr) return NeedsLoading();
-  return CheckMayUseBuiltin(*roles, context.view->scope().database_id, context.invoker,
+  return CheckBuiltinObject(context.view, context.invoker,
                             BuiltinSchemaObject(is_catalog ? kPgCatalogId : kInformationSchemaId));
 }
 
 SqlStatus CheckMayExecute(CatalogView* view, DescriptorId user, const RoutineDescriptor& all,
                           DescriptorId oid) {
   if (user == kRootRoleId) return {};
-  if (all.id < kFirstUserId) {
-    const Roles* const roles = view->FindRoles(user);
-    if (roles == nullptr) return NeedsLoading();
-    return CheckBuiltinAcl(*roles, view->scope().database_id, user, oid);
-  }
+  if (all.id < kFirstUserId) return CheckBuiltinAcl(view, user, oid);
   const RelationAccess& access = view->AccessOf(all.id);
   const PastAccess* const past = access.past.get();
   if (past == nullptr && !access.columns.contains(oid)) return {};

@@ -29,6 +29,10 @@ RelationAccess InitialAccessOfBuiltin(const BuiltinObject& object) {
   return table != nullptr ? InitialAccessOf(*table) : RelationAccess{.acl = InitialAclOf(object)};
 }
 
+Privileges PrivilegeToUse(const BuiltinObject& object) {
+  return object.kind == ObjectClass::kFunction ? privilege::kExecute : privilege::kUsage;
+}
+
 void ResetAccessOfBuiltin(const BuiltinObject& object, BuiltinAcls* acls) {
   auto entry = acls->lower_bound(object);
   while (entry != acls->end() && entry->first.kind == object.kind &&
@@ -51,6 +55,14 @@ std::optional<Acl> BuiltinAccess::Changed(const BuiltinObject& object) const {
   return found == acls_.end() ? std::nullopt : std::optional(found->second);
 }
 
+bool BuiltinAccess::IsOpenToAll(const BuiltinObject& object) const {
+  const std::optional<Acl> changed = Changed(object);
+  const Acl acl = changed.has_value() ? *changed : InitialAclOf(object);
+  return std::ranges::any_of(acl, [&object](const AclItem& item) {
+    return item.grantee == kPublicRole && (item.granted & PrivilegeToUse(object)) != 0;
+  });
+}
+
 const RelationAccess& BuiltinAccess::OfRelation(DescriptorId id) const {
   static const auto* const initial = new RelationAccess();
   const auto found = relations_.find(id);
@@ -61,6 +73,13 @@ const BuiltinAccess& BuiltinAccessOf(const Roles& roles, DescriptorId database) 
   static const auto* const initial = new BuiltinAccess(BuiltinAcls());
   const auto found = roles.stored().builtins.find(database);
   return found == roles.stored().builtins.end() ? *initial : *found->second;
+}
+
+bool HaveSameBuiltinAcls(const Roles& a, const Roles& b) {
+  return std::ranges::equal(a.stored().builtins, b.stored().builtins,
+                            [](const auto& x, const auto& y) {
+                              return x.first == y.first && x.second->acls() == y.second->acls();
+                            });
 }
 
 Acl InitialAclOf(const BuiltinObject& object) {
@@ -125,9 +144,8 @@ Roles::Held HeldOnBuiltin(const Roles& roles, DescriptorId database, DescriptorI
 
 SqlStatus CheckMayUseBuiltin(const Roles& roles, DescriptorId database, DescriptorId role,
                              const BuiltinObject& object) {
-  const Privileges needed =
-      object.kind == ObjectClass::kFunction ? privilege::kExecute : privilege::kUsage;
-  if ((HeldOnBuiltin(roles, database, role, object).granted & needed) != 0) return {};
+  const Roles::Held held = HeldOnBuiltin(roles, database, role, object);
+  if ((held.granted & PrivilegeToUse(object)) != 0) return {};
   return errors::InsufficientPrivilege("permission denied for " + KindOfBuiltin(object) + " " +
                                        ShortNameOfBuiltin(object));
 }

@@ -1,5 +1,5 @@
-// The privileges on built-in objects in one database (ADR 41). They are loaded with the roles, and
-// a change renews the database's privilege version, on which plans depend. root owns all objects.
+// The privileges on built-in objects in one database (ADR 41). They are loaded with the roles. A
+// change renews the database's privilege version and is announced to all nodes. root owns them all.
 #pragma once
 
 #include <map>
@@ -25,7 +25,9 @@ class BuiltinAccess {
   bool has_functions() const { return has_functions_; }
   // nullopt if the object has its initial privileges.
   std::optional<Acl> Changed(const BuiltinObject& object) const;
-  // Likewise has no list then.
+  // Whether PUBLIC may execute the function, or use the schema or type.
+  bool IsOpenToAll(const BuiltinObject& object) const;
+  // The result has no list if the relation has its initial privileges.
   const RelationAccess& OfRelation(DescriptorId id) const;
 
  private:
@@ -35,6 +37,7 @@ class BuiltinAccess {
 };
 
 const BuiltinAccess& BuiltinAccessOf(const Roles& roles, DescriptorId database);
+bool HaveSameBuiltinAcls(const Roles& a, const Roles& b);
 
 // What a new database has. The first does not cover columns.
 Acl InitialAclOf(const BuiltinObject& object);

@@ -103,6 +103,10 @@ const BuiltinFunction* FindBuiltinFunction(uint32_t oid) {
   return found != all.end() && found->oid == oid ? &*found : nullptr;
 }
 
+const BuiltinFunction* FindCalledBuiltin(uint32_t oid) {
+  return FindBuiltinFunction(oid);
+}
+
 BuiltinObject BuiltinSchemaObject(DescriptorId schema) {
   return {ObjectClass::kSchema, schema == kPgCatalogId ? "pg_catalog" : "information_schema"};
 }

@@ -31,7 +31,8 @@ struct BuiltinFunction {
   bool variadic = false;
   bool returns_set = false;
   bool is_aggregate = false;
-  // It stands for a call that omits defaults in PostgreSQL, and shares the full form's `object`.
+  // It stands for another way to call the function whose `object` it shares, such as without the
+  // arguments that have defaults in PostgreSQL.
   bool is_short_form = false;
   BuiltinObject object = {};
 };
@@ -39,6 +40,8 @@ struct BuiltinFunction {
 std::span<const BuiltinFunction> AllBuiltinFunctions();
 // Null if there is none.
 const BuiltinFunction* FindBuiltinFunction(uint32_t oid);
+// The same, but an operator's OID stands for the function that does its work.
+const BuiltinFunction* FindCalledBuiltin(uint32_t oid);
 
 // REQUIRES: kPgCatalogId or kInformationSchemaId.
 BuiltinObject BuiltinSchemaObject(DescriptorId schema);

@@ -247,6 +247,7 @@ Task<SqlStatus> ChangeBuiltinAcls(std::function<SqlStatus(const Roles&, BuiltinA
     co_return NeedsFinalizing("changing the privileges on built-in objects");
   }
   PutBuiltinAcls(context->txn, database, acls);
+  context->changes->changed_builtin_privileges = true;
   co_return co_await RestrictPlace(database, database, context);
 }
 

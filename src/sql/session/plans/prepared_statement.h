@@ -64,7 +64,7 @@ struct PreparedStatement {
   DescriptorId planned_for = kNoRole;  // the role whose privileges the plan has checked
   kv::Timestamp planned_as_of;         // Transaction::as_of
   std::optional<FunctionPath> planned_path;
-  uint64_t stats_epoch = 0;  // of the statistics that the plan rests on
+  uint64_t stats_epoch = 0;  // of the statistics and built-in privileges
   ForValues for_values;
   uint64_t temporary_version = 0;  // of the session's temporary relations
   // As the client was told; a later plan must agree.

@@ -37,6 +37,12 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
                              services_.cluster_settings);
   };
   CatalogView view(scope);
+  // Nearly every statement of an ordinary role asks for them, so this saves it a round of binding.
+  if (scope.user != kRootRoleId &&
+      !(txn_.has_kv() && txn_.kv()->HasBufferedWriteIn(CatalogSpan()))) {
+    if (RolesPtr roles = txn_.catalog()->CachedRolesUnlessOld())
+      view.ProvideRoles(std::move(roles), /*cached=*/true);
+  }
   CatalogView* const loading = &view;
   const SessionTypes::Following following(&state_.types(), &loading);
   for (int round = 0; round < kLoadRoundsMax; ++round) {

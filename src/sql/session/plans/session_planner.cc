@@ -90,6 +90,11 @@ PlanCache::Entry EntryOf(const PreparedStatement& statement) {
           .counts = statement.counts};
 }
 
+// Changes with what plans rest on although no guard proves it. Both numbers only grow.
+uint64_t PlanningEpoch(const SessionServices& services) {
+  return services.statistics->epoch() + services.catalog->builtins_epoch();
+}
+
 // The id of a temporary relation means another one in every session.
 bool MayBeShared(const PlannedStatement& plan) {
   return plan.cacheable && std::ranges::none_of(plan.dependencies, IsTemporary, &Dependency::id);
@@ -104,7 +109,7 @@ bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
          statement.planned_methods == settings_.planning().methods &&
          statement.planned_for == settings_.user().id && statement.planned_as_of == txn_.as_of() &&
          statement.planned_path == state_.function_path() &&
-         statement.stats_epoch == services_.statistics->epoch() &&
+         statement.stats_epoch == PlanningEpoch(services_) &&
          statement.temporary_version == state_.temporary().version();
 }
 
@@ -149,7 +154,7 @@ Task<SqlStatus> SessionPlanner::EnsureSharedPlan(PreparedStatement* statement) {
   std::optional<PlanCache::Entry> entry;
   if (!key.empty()) entry = services_.plan_cache->Find(key);
   const bool is_known = entry.has_value();
-  if (is_known && entry->plan != nullptr && entry->stats_epoch == services_.statistics->epoch()) {
+  if (is_known && entry->plan != nullptr && entry->stats_epoch == PlanningEpoch(services_)) {
     // Partitions have their parent's columns, so the description does not depend on them.
     const PlannedStatement& plan = *entry->plan;
     std::vector<Dependency> told =
@@ -177,7 +182,7 @@ Task<SqlStatus> SessionPlanner::EnsurePlan(PreparedStatement* statement, bool te
   const bool fresh = txn_.has_kv() && txn_.changes().changed;
   statement->plan = nullptr;
   statement->quick = nullptr;
-  const uint64_t stats_epoch = services_.statistics->epoch();
+  const uint64_t stats_epoch = PlanningEpoch(services_);
   ForValues for_values;
   SqlResult<PlanPtr> plan = co_await MakePlan(statement, tells, nullptr, &for_values.useful);
   CO_RETURN_IF_ERROR(plan);
@@ -394,7 +399,7 @@ PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source
   statement->literals = std::move(text->literals);
   statement->counts = std::move(entry->counts);
   statement->declared = std::move(text->types);
-  if (entry->plan != nullptr && entry->stats_epoch == services_.statistics->epoch()) {
+  if (entry->plan != nullptr && entry->stats_epoch == PlanningEpoch(services_)) {
     AdoptPlan(*std::move(entry), statement.get());
     statement->parameters = statement->plan->parameters;
     statement->returns_rows = statement->plan->returns_rows;

@@ -219,6 +219,23 @@ FailureKind FailureOf(const Outcome& outcome, const SessionTxn& kv) {
                                                      : FailureKind::kOther;
 }
 
+// Whether no read would prove its privilege before a function such as pg_advisory_lock() acts.
+bool ActsByPrivilegeAlone(const PlannedStatement& plan) {
+  const auto is_of_roles = [](const Dependency& used) {
+    return used.kind == Dependency::Kind::kRoles;
+  };
+  return plan.has_side_effects && !plan.dependencies.empty() &&
+         std::ranges::all_of(plan.dependencies, is_of_roles);
+}
+
+// No guard tells a statement without dependencies of a REVOKE whose announcement this node missed.
+void RefreshRolesIfDue(SessionState* state) {
+  const SessionServices& services = state->services();
+  if (state->settings().user().id == kRootRoleId) return;
+  if (!services.catalog->ClaimRolesRefresh(state->statement_micros())) return;
+  services.scope->Spawn(services.executor, services.catalog->RefreshRoles(services.db));
+}
+
 // A variable or parameter may be older than a change of its composite type.
 SqlStatus CheckParametersFit(const PreparedStatement& statement, const PlannedStatement& plan,
                              const std::vector<Datum>& parameters, const SessionTypes& types) {
@@ -246,12 +263,13 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   // After the wait, which may be for a schema change, and before any read, which proves them.
   catalog_.AddGuards(*plan, parameters);
   if (!state_.routines().is_running()) state_.routines().NoteGuarded(plan);
+  if (plan->dependencies.empty()) RefreshRolesIfDue(&state_);
   const bool may_have_waited = kv->costs().requests != requests;
   // Once a function has run a statement, only a replay could make up for an outdated plan.
   const bool checks_first = plan->calls_routines &&
                             state_.routines().NeedsValidation(plan, txn_.savepoints().depth() > 0);
   // Another reader would not prove the guards.
-  if ((may_have_waited || checks_first || reader != nullptr) &&
+  if ((may_have_waited || checks_first || ActsByPrivilegeAlone(*plan) || reader != nullptr) &&
       co_await catalog_.IsOutdated(plan.get()))
     co_return FromKvError(*kv->error());
   if (!txn_.writers().empty()) {

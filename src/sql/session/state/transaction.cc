@@ -334,7 +334,9 @@ Task<SqlStatus> Transaction::Commit() {
       services_->scope->Spawn(services_->executor,
                               services_->cluster_view->EndSessionsIn(changes_.left_database));
     }
+    const bool announces = changes_.changed_builtin_privileges;
     End();
+    if (announces) co_await services_->cluster_view->AnnounceBuiltinPrivileges(*committed);
     co_await parts_.hooks->AfterEnd(/*committed=*/true);
     co_return SqlStatus();
   }

@@ -36,6 +36,11 @@ void ForEachRole(const VirtualContext& context, Fn fn) {
   }
 }
 
+// Members of pg_read_all_data, and views of other roles, may read these catalogs too.
+bool ShowsVerifier(const VirtualContext& context, const RoleDescriptor& role) {
+  return !role.password.empty() && context.snapshot.roles->IsSuperuser(context.session.user_id());
+}
+
 // The columns that pg_roles and pg_authid share.
 void SetRole(const RoleDescriptor& role, RowMaker& row) {
   row.Int("oid", role.id)
@@ -84,7 +89,7 @@ void FillRoles(const VirtualContext& context, RowMaker& row) {
 void FillAuthid(const VirtualContext& context, RowMaker& row) {
   ForEachRole(context, [&](const RoleDescriptor& role) {
     SetRole(role, row);
-    if (!role.password.empty()) row.Text("rolpassword", role.password);
+    if (ShowsVerifier(context, role)) row.Text("rolpassword", role.password);
     row.Emit();
   });
 }
@@ -100,7 +105,7 @@ void FillUsers(const VirtualContext& context, RowMaker& row) {
         .Bool("userepl", role.replicates)
         .Bool("usebypassrls", role.bypasses_rows);
     if (!kShadow) row.Text("passwd", kHidden);
-    if (kShadow && !role.password.empty()) row.Text("passwd", role.password);
+    if (kShadow && ShowsVerifier(context, role)) row.Text("passwd", role.password);
     if (role.valid_until.has_value()) row.Int("valuntil", *role.valid_until);
     row.Emit();
   });

@@ -229,7 +229,11 @@ txn::GatewayOptions Node::MakeGatewayOptions() {
       .peers = [this] { return PeerIds(); },
       .peers_are_alive = [this] { return HearsAllNodes(); },
       .clock_estimates = EstimatesOf(&clock_monitor_, &clock_.clock()),
-      .stale_read_time = [this](int64_t max_us) { return store_->StaleReadTime(max_us); },
+      // A time that is held back tells no age. Without one, the read is of the present.
+      .stale_read_time =
+          [this](int64_t max_us) {
+            return CheckClock().ok() ? store_->StaleReadTime(max_us) : kv::Timestamp();
+          },
       .retention_horizon = std::bind_front(&Retention::Horizon, retention_.get()),
       .closed_lag_us = [this] { return cluster_settings_.Get(kv::kClosedTimestampLag) * 1000; },
       .loads = {.range_max_bytes = [this] { return RangeMaxBytes(cluster_settings_); },

@@ -47,7 +47,9 @@ Task<void> HistoryWorkload::RunOp(OpContext context) {
   if (choice < 4) {
     co_await Transfer(db, rng);
   } else if (choice < 7) {
-    (void)co_await ReadPast(db, db->StaleReadTime(rng.Between(1, 5'000'000)));
+    // There is none while the node's clock is not trusted.
+    const kv::Timestamp stale = db->StaleReadTime(rng.Between(1, 5'000'000));
+    if (!stale.empty()) (void)co_await ReadPast(db, stale);
   } else if (choice < 8) {
     (void)co_await ReadPast(db, db->Now().Plus(-rng.Between(0, 1'500'000)));
   } else if (co_await Consume(db, db->Now().Plus(-rng.Between(0, 300'000)))) {

@@ -60,7 +60,7 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
   const auto committed = co_await txn->Commit();
   if (committed.has_value()) {
     if (order_ == Order::kStrict) co_await context.gateway.db->AwaitClocksPast(*committed);
-    const int64_t travels_ns = order_ == Order::kDefault ? kNewsTravelsNs : 0;
+    const int64_t travels_ns = order_ == Order::kStrict ? 0 : kNewsTravelsNs;
     if (is_strict()) history_[at].ended_ns = context.now_ns() + travels_ns;
     ++counters()["append: transactions"];
     history_[at].outcome = Outcome::kOk;

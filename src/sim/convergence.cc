@@ -140,15 +140,6 @@ std::string DescribeLeftover(kv::KeyView local, std::string_view value, int64_t 
                      (record->expires_at.wall_us() - now_us) / 1000);
 }
 
-// A record is kept until the expiry that its gateway chose. If that clock was an hour ahead, the
-// record outlasts the run. It blocks nobody once its transaction is aborted.
-bool IsAbortFromClockAhead(kv::KeyView local, std::string_view value, int64_t now_us) {
-  constexpr int64_t kHalfHourUs = 1'800'000'000;
-  const std::optional<range::StagedRecord> record = AsRecord(local, value);
-  return record.has_value() && record->state == kv::RecordState::kAborted &&
-         record->expires_at.wall_us() > now_us + kHalfHourUs;
-}
-
 }  // namespace
 
 bool Convergence::RunUntilTrue(int n, const Attempt& attempt, int64_t deadline_ns) {
@@ -352,7 +343,6 @@ std::vector<std::string> Convergence::WaitForCommits() {
                                                       {.lower = all.start, .upper = all.end});
       const int64_t now_us = cluster_->clock(n).WallUs();
       it->Seek(all.start);
-      while (it->Valid() && IsAbortFromClockAhead(it->key(), it->value(), now_us)) it->Next();
       if (it->Valid())
         left = fmt::format("n{} has {}", n + 1, DescribeLeftover(it->key(), it->value(), now_us));
       if (std::ranges::any_of(cluster_->Statuses(n), &store::RangeStatus::defers_writes)) {

@@ -164,7 +164,6 @@ class Incidents : public ThreeNodesTest, public testing::WithParamInterface<uint
     cluster_.clock(n).SetSkewUs(3'600'000'000);
     Watch(rng_.Between(1, 15));
     cluster_.clock(n).SetSkewUs(0);
-    Reboot(n);
   }
 
   void BreakLinkOf(int n) {

@@ -80,6 +80,7 @@ bool Nemesis::SplitBetweenRows(int borders, Convergence* convergence, int64_t de
 
 void Nemesis::SetOffsets() {
   if (!options_.faults.contains(Fault::kOffset)) return;
+  Begin(Fault::kOffset, "clocks differ");
   // StopAll leaves these as they are.
   const int64_t max_us = SkewMaxUs(options_) / 2;
   for (int n = 0; n < cluster_->size(); ++n) SetSkew(n, rng_.Between(-max_us, max_us));

@@ -14,7 +14,8 @@ class RealTimeOrderTest : public ThreeNodesTest {
   RealTimeOrderTest() : fast_(Leaseholder()), slow_((fast_ + 1) % 3) {
     Sql(fast_, "CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0)");
     cluster_.clock(fast_).SetSkewUs(100'000);
-    Wait(3 * kNsPerSecond);
+    // For five seconds after their start, the others keep to the fast clock by themselves.
+    Wait(7 * kNsPerSecond);
   }
 
   // Returns how long the update took.
@@ -39,6 +40,30 @@ TEST_F(RealTimeOrderTest, LaggingNodesAreAskedInsteadOfWaitedFor) {
       EXPECT_LT(ExpectOrderedUpdate(level), 30 * kNsPerMs);
       Wait(70 * kNsPerMs);
     }
+  }
+}
+
+// The fast node's estimate of the other clock is now too high, or it has none.
+TEST_F(RealTimeOrderTest, HoldsRightAfterAClockHasSteppedBack) {
+  cluster_.clock(fast_).SetSkewUs(0);
+  Wait(7 * kNsPerSecond);
+  cluster_.clock(slow_).SetSkewUs(-200'000);
+  for (int i = 0; i < 12; ++i) {
+    ExpectOrderedUpdate("SERIALIZABLE");
+    Wait(100 * kNsPerMs);
+  }
+}
+
+TEST_F(RealTimeOrderTest, HoldsRightAfterANodeHasReturned) {
+  for (const int n : cluster_.members()) {
+    network_.Cut(SimCluster::id(n), SimCluster::id(slow_));
+    network_.Cut(SimCluster::id(slow_), SimCluster::id(n));
+  }
+  Wait(7 * kNsPerSecond);
+  network_.MendAll();
+  for (int i = 0; i < 12; ++i) {
+    ExpectOrderedUpdate("SERIALIZABLE");
+    Wait(100 * kNsPerMs);
   }
 }
 

@@ -181,24 +181,25 @@ void DrawUpgrade(const SimOptions& options, uint64_t seed, Rng* rng, Drawn* draw
 }
 
 void DrawLongFaults(const SimOptions& options, uint64_t seed, Drawn* drawn) {
-  const std::string& delay = FaultNames()[static_cast<size_t>(Fault::kDelay)];
-  if (Chosen(options.faults, "all") ? seed % 7 == 2 : Chosen(options.faults, delay)) {
-    drawn->faults.insert(Fault::kDelay);
-    drawn->fault_names.push_back(delay);
-  }
-  for (const Fault fault : {Fault::kOffset, Fault::kStep}) {
+  const auto draws = [&](Fault fault, uint64_t remainder) {
     const std::string& name = FaultNames()[static_cast<size_t>(fault)];
-    if (!Chosen(options.faults, name)) continue;
-    drawn->faults.insert(fault);
+    if (!(Chosen(options.faults, "all") ? seed % 7 == remainder : Chosen(options.faults, name)))
+      return false;
     drawn->fault_names.push_back(name);
+    return drawn->faults.insert(fault).second;
+  };
+  draws(Fault::kDelay, 2);
+  draws(Fault::kStep, 1);
+  // Real-time order assumes that news travels no faster than pings.
+  const auto has = [drawn](Fault fault) { return drawn->faults.contains(fault); };
+  if (draws(Fault::kOffset, 3) && Chosen(options.workloads, "all") && seed % 4 != 0 &&
+      !options.regions && !has(Fault::kWeather) && !has(Fault::kSwizzle) && !has(Fault::kDelay)) {
+    std::erase(drawn->workloads, "append_strict");
+    drawn->workloads.emplace_back("append_ordered");
   }
   for (const Fault fault : {Fault::kLink, Fault::kAhead}) {
-    const std::string& name = FaultNames()[static_cast<size_t>(fault)];
-    if (!(Chosen(options.faults, "all") ? seed % 7 == 6 : Chosen(options.faults, name))) continue;
-    drawn->faults.insert(fault);
-    drawn->fault_names.push_back(name);
     // One read may hang on a disk for a minute while others are served.
-    drawn->checks_health = !drawn->faults.contains(Fault::kStallDisk);
+    if (draws(fault, 6)) drawn->checks_health = !has(Fault::kStallDisk);
   }
 }
 

@@ -152,8 +152,10 @@ TEST(Sim, FindsCommitsOutOfRealTimeOrder) {
   options.workloads = {"append_impatient"};
   uint64_t seed = 1;
   while (RunSeed(options, seed).violations.empty()) ASSERT_LT(++seed, 1000u);
-  options.workloads = {"append_strict"};
-  EXPECT_THAT(RunSeed(options, seed).violations, IsEmpty());
+  for (const char* const workload : {"append_ordered", "append_strict"}) {
+    options.workloads = {workload};
+    EXPECT_THAT(RunSeed(options, seed).violations, IsEmpty()) << workload;
+  }
 }
 
 TEST(Sim, RefusesNamesThatDoNotExist) {

@@ -144,6 +144,8 @@ TEST(SimSeeds, FewEnoughForSanitizers) {
 
 TEST(SimSeeds, RealTimeOrderWithoutASetting) {
   EXPECT_EQ(RunSeeds(38001, ScaledSeeds(12), {"offset", "split"}, {"append_ordered"}), 0);
+  const Names faults = {"offset", "skew", "strobe", "jump", "crash", "pause", "partition"};
+  EXPECT_EQ(RunSeeds(38051, ScaledSeeds(12), faults, {"append_ordered"}), 0);
 }
 
 TEST(SimSeeds, ClocksThatAreFarOffAndComeBack) {

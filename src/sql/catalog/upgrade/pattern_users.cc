@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "sql/catalog/references.h"
+#include "absl/strings/str_replace.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/functions/pattern_calls.h"
 #include "sql/parser/parser.h"
@@ -93,11 +93,14 @@ struct PatternFinder : TreeWalk<PatternFinder> {
                                            : PatternChange::kResults);
     } else if (literal->type == ast::Literal::Type::kString) {
       Note(ChangeOfPattern(literal->text, flags, need));
+      ++respellings[{literal->text, WithWordBoundaries(literal->text, flags)}];
     }
   }
   void Note(PatternChange found) { change = std::max(change, found); }
 
   PatternChange change = PatternChange::kNone;
+  // How often each constant pattern occurs, as it is and as it is written today.
+  std::map<std::pair<std::string, std::string>, int> respellings;
 };
 
 PatternChange OwnChangeOf(const StoredSql& sql) {
@@ -302,6 +305,25 @@ std::vector<DescriptorId> MarkPatternChanges(const PatternUsers& users, TableDes
 void MarkPatternChanges(const PatternUsers& users, TypeDescriptor* domain) {
   for (TypeDescriptor::Check& check : domain->checks) {
     if (users.ChangeOf(check.expr) == PatternChange::kResults) check.validated = false;
+  }
+}
+
+void WordBoundaryRespeller::VisitSql(const ReferenceOwner&, StoredSql* sql) {
+  if (sql->form() != StoredSql::Form::kExpression) return;
+  if (!MentionsWord(sql->bytes(), "\\b") && !MentionsWord(sql->bytes(), "\\B")) return;
+  const SqlResult<ast::ExprPtr> parsed = ParseExpression(ToParsable(*sql), TextOrigin::kInternal);
+  if (!parsed.has_value()) return;
+  PatternFinder finder;
+  finder.Look(**parsed);
+  const auto quoted = [](const std::string& text) {
+    return "'" + absl::StrReplaceAll(text, {{"'", "''"}}) + "'";
+  };
+  for (const auto& [spellings, count] : finder.respellings) {
+    std::string bytes = sql->bytes();
+    const int replaced =
+        absl::StrReplaceAll({{quoted(spellings.first), quoted(spellings.second)}}, &bytes);
+    // If the same constant is also a plain text, it is left to the binder.
+    if (replaced == count) *sql = StoredSql::Expression(std::move(bytes));
   }
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/references.h"
 #include "sql/types/upgrade/pattern_changes.h"
 
 namespace steno::sql {
@@ -28,6 +29,13 @@ class PatternUsers {
 // Returns the OIDs of the indexes, which have to be repaired.
 std::vector<DescriptorId> MarkPatternChanges(const PatternUsers& users, TableDescriptor* table);
 void MarkPatternChanges(const PatternUsers& users, TypeDescriptor* domain);
+
+// Writes \y for \b in the constant patterns of expressions. They are shown as they are stored, and
+// a dump must have today's syntax.
+class WordBoundaryRespeller : public ReferenceVisitor {
+ public:
+  void VisitSql(const ReferenceOwner&, StoredSql* sql) override;
+};
 
 struct PatternProblem {
   std::string what;

@@ -142,12 +142,15 @@ void PutIfMarked(const Relation& before, Described after, kv::Txn* txn) {
 }
 
 void RetireOldPatternsOf(const Relation& relation, const PatternUsers& users, kv::Txn* txn) {
+  WordBoundaryRespeller respeller;
   if (const TypePtr type = AsType(relation)) {
     TypeDescriptor domain = *type;
+    VisitReferences(&domain, &respeller);
     MarkPatternChanges(users, &domain);
     PutIfMarked(relation, std::move(domain), txn);
   } else if (const TablePtr stored = AsTable(relation)) {
     TableDescriptor table = *stored;
+    VisitReferences(&table, &respeller);
     for (const DescriptorId index : MarkPatternChanges(users, &table)) {
       const IndexDescriptor& stale =
           *std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
@@ -181,6 +184,25 @@ Task<kv::KvResult<bool>> RetireOldPatterns(kv::Txn* txn, CatalogUpgrade) {
   co_return true;
 }
 
+// The meaning stays the same, so no plan has to be made again.
+Task<kv::KvResult<bool>> RespellPatternsOfPolicies(kv::Txn* txn, CatalogUpgrade) {
+  std::vector<std::pair<kv::Key, std::string>> changed;
+  std::function<void(kv::KeyView, std::string_view)> visit = [&changed](kv::KeyView key,
+                                                                        std::string_view bytes) {
+    const std::optional<RelationAccess> before = DecodeRelationAccess(bytes);
+    if (!before.has_value()) return;
+    RelationAccess access = *before;
+    WordBoundaryRespeller respeller;
+    for (Policy& policy : access.policies) VisitReferences(&policy, &respeller);
+    if (access != *before) changed.emplace_back(key, EncodeRelationAccess(access));
+  };
+  kv::Span span{kv::keys::Access(catalog_records::kRelation, 0),
+                kv::keys::Access(catalog_records::kRelation, UINT64_MAX)};
+  CO_RETURN_IF_ERROR(co_await kv::ScanAll(txn, std::move(span), std::move(visit)));
+  for (auto& [key, value] : changed) txn->Put(std::move(key), std::move(value));
+  co_return true;
+}
+
 struct UpgradeStep {
   Task<kv::KvResult<bool>> (*run)(kv::Txn* txn, CatalogUpgrade upgrade);
   // Every catalog of this format has had the step.
@@ -200,6 +222,7 @@ constexpr UpgradeStep kUpgradeSteps[] = {
     {.run = LogTablesWithRegions, .leads_to = ClusterFormat::kNinth},
     {.run = GrantCoordinationToAll, .leads_to = ClusterFormat::kNinth},
     {.run = RetireOldPatterns, .leads_to = ClusterFormat::kNinth},
+    {.run = RespellPatternsOfPolicies, .leads_to = ClusterFormat::kNinth},
 };
 
 }  // namespace

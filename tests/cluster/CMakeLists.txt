@@ -28,7 +28,8 @@ if(TARGET steno)
               cron cron_postgres cron_privileges expiry
               damage disk_hang flag_precedence function_schema
               garbage_collection history ids init login_rules login_tokens logs overload
-              lost_node new_tables node_down pgbench_kill placement_faults privileges ranges ready
+              lost_node new_tables node_down pattern_upgrade pgbench_kill placement_faults
+              privileges ranges ready
               replication replication_fall_back replication_retention replication_streams
               replication_roles row_versions run_as_owner safe_defaults
               scheduled_backups schema_changes statement_history stores tablespaces time_zone_data

@@ -1,0 +1,139 @@
+"""Regular expressions follow release 0.5 until the upgrade is finalized. Finalizing, or restoring a
+backup from before it, repairs the indexes whose values change, and lists the other definitions."""
+
+import tarfile
+import unittest
+
+from harness import cluster as c
+from harness.stores import STORES
+from test_stores import steno
+
+# Of 'Mrs Lee', release 0.5 captures 's Lee' and PostgreSQL 'Lee'.
+NAME = r"(regexp_match(t, '^(Mr|Mrs) ?(.*)$'))[2]"
+DEFINITIONS = rf"""
+CREATE FUNCTION name_in(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN {NAME}; END $$;
+CREATE TABLE guests (id int PRIMARY KEY, t text, stored text GENERATED ALWAYS AS ({NAME}) STORED,
+                     CONSTRAINT is_named CHECK ({NAME} <> 'Nobody'), CONSTRAINT is_word CHECK (t ~ '\bMr'));
+CREATE UNIQUE INDEX direct ON guests (({NAME}));
+CREATE INDEX by_function ON guests (name_in(t));
+CREATE INDEX of_lee ON guests (id) WHERE {NAME} = 'Lee';
+CREATE INDEX inverted ON guests USING gin (regexp_match(t, '^(Mr|Mrs) ?(.*)$'));
+CREATE INDEX unchanged ON guests (substring(t FROM ' (.*)$'));
+CREATE POLICY of_word ON guests USING (t ~ '\bO''Lee\b');
+INSERT INTO guests VALUES (1, 'Mrs Lee'), (2, 'Mr Kim'), (3, 'Mrs Nobody');
+
+CREATE TABLE twins (id int PRIMARY KEY, t text, note text);
+CREATE UNIQUE INDEX twins_name ON twins (({NAME}));
+INSERT INTO twins VALUES (1, 'Mrs Lee'), (2, 'Mr Lee'), (3, 'Mrs Kim');
+CREATE TABLE stays (id int PRIMARY KEY, t text, days int4range,
+                    CONSTRAINT apart EXCLUDE USING gist (days WITH &&) WHERE ({NAME} = 'Lee'));
+INSERT INTO stays VALUES (1, 'Mrs Lee', '[1,5)'), (2, 'Mr Lee', '[4,8)');
+
+CREATE TABLE parts (t text) PARTITION BY LIST (({NAME}));
+CREATE TABLE lees PARTITION OF parts FOR VALUES IN ('Lee');
+CREATE TABLE others PARTITION OF parts DEFAULT;
+CREATE INDEX ON parts (name_in(t));
+INSERT INTO parts VALUES ('Mrs Lee'), ('Mr Lee');
+CREATE VIEW old_syntax AS SELECT 'a cat' ~ '\bcat\b' AS word, substring('abc', '2', '1') AS letter
+"""
+PROBLEMS = ("SELECT string_agg(p, ', ' ORDER BY p) FROM (SELECT split_part(problem, ' of public', 1) AS p "
+            "FROM steno.problems WHERE problem LIKE '%regular expression%') AS listed")
+LASTING = "Check is_named, Generated column stored, {}The partition key"
+
+
+class PatternUpgradeTest(unittest.TestCase):
+    def new_cluster(self) -> c.Cluster:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.nodes[0].environment["STENO_REGION"] = "eu"  # for the tablespaces of the store
+        return cluster
+
+    def old_cluster(self) -> c.Cluster:
+        """Has the definitions, and is not finalized."""
+        cluster = self.new_cluster()
+        node = cluster.nodes[0]
+        with tarfile.open(STORES / "format8.tar.xz") as archive:
+            archive.extractall(node.store)
+        node.start()
+        cluster.wait_serving(node)
+        node.sql("DROP EVENT TRIGGER no_drops")  # the store has it
+        node.sql(DEFINITIONS)
+        return cluster
+
+    def check_fails(self, node: c.Node, state: str, sql: str) -> None:
+        with self.subTest(sql), self.assertRaisesRegex(c.SqlError, state):
+            node.sql(sql)
+
+    def check_repaired(self, node: c.Node) -> None:
+        waiting = LASTING.format("Index apart, Index twins_name, ")
+        c.wait_until(lambda: node.sql(PROBLEMS) == waiting, 90, "the indexes are repaired", interval_s=0.5)
+        for index, condition in (("direct", f"{NAME} = 'Lee'"),
+                                 ("inverted", "regexp_match(t, '^(Mr|Mrs) ?(.*)$') @> '{Lee}'")):
+            query = f"SET enable_seqscan = off; {{}} SELECT id FROM guests WHERE {condition}"
+            self.assertRegex(node.sql(query.replace("{}", "EXPLAIN")), f"{index}|of_lee")
+            self.assertEqual("1", node.sql(query.replace("{}", "")))
+        self.check_fails(node, "23505", "INSERT INTO guests VALUES (4, 'Mr Lee')")
+        self.check_fails(node, "23514", "INSERT INTO guests VALUES (4, 'xMr Li')")
+        self.assertEqual("2", node.sql(f"SELECT count(*) FROM parts WHERE {NAME} = 'Lee'"))
+        self.assertEqual("t|b", node.sql("TABLE old_syntax"))
+
+    def check_conflicts_wait_for_the_user(self, node: c.Node) -> None:
+        for write in ("INSERT INTO twins VALUES (4, 'Mr Kim')",
+                      "INSERT INTO twins VALUES (4, 'Mr s Kim') ON CONFLICT DO NOTHING",
+                      "UPDATE twins SET t = 'Mr Kim' WHERE id = 2",
+                      "INSERT INTO stays VALUES (3, 'Mr Lee', '[1,2)')"):
+            self.check_fails(node, "55000", write)
+        node.sql("UPDATE twins SET note = 'same key'; INSERT INTO stays VALUES (3, 'Mr Kim', '[1,2)')")
+        self.check_fails(node, "23505", "REINDEX INDEX twins_name")
+        self.check_fails(node, "23P01", "REINDEX INDEX apart")
+        node.sql("DELETE FROM twins WHERE id = 2; DELETE FROM stays WHERE id = 2")
+        node.sql("REINDEX INDEX twins_name")
+        node.sql("REINDEX INDEX apart")
+        self.check_fails(node, "23505", "INSERT INTO twins VALUES (4, 'Mr Kim')")
+        self.check_fails(node, "23P01", "INSERT INTO stays VALUES (4, 'Mr Lee', '[1,2)')")
+        self.assertEqual(LASTING.format(""), node.sql(PROBLEMS))
+
+    def check_the_remedies(self, node: c.Node) -> None:
+        self.assertEqual("s Lee", node.sql("SELECT stored FROM guests WHERE id = 1"))
+        self.check_fails(node, "23514", "ALTER TABLE guests VALIDATE CONSTRAINT is_named")
+        node.sql("DELETE FROM guests WHERE id = 3")
+        node.sql("ALTER TABLE guests VALIDATE CONSTRAINT is_named")
+        node.sql(f"ALTER TABLE guests ALTER stored SET EXPRESSION AS ({NAME})")
+        self.assertEqual("Lee", node.sql("SELECT stored FROM guests WHERE id = 1"))
+        self.assertEqual("The partition key", node.sql(PROBLEMS))
+        self.assertEqual("", node.sql("CHECK DATABASE"))
+
+    def check_dumps_as_today(self, node: c.Node) -> None:
+        view = node.sql("SELECT pg_get_viewdef('old_syntax')")
+        self.assertEqual("t|b", node.sql(f"CREATE VIEW copied AS {view} TABLE copied"))
+        self.assertIn(r"\yO''Lee\y", node.sql("SELECT qual FROM pg_policies WHERE policyname = 'of_word'"))
+        check = node.sql("SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'is_word'")
+        node.sql(f"CREATE TABLE words (t text {check}); CREATE TABLE alike (LIKE guests INCLUDING ALL)")
+
+    def test_finalizing_and_restoring(self) -> None:
+        cluster = self.old_cluster()
+        node = cluster.nodes[0]
+        place = cluster.directory / "backup"
+        steno(node, "backup", f"--to={place}")
+        other = self.new_cluster()
+        other.start()
+        steno(other.nodes[0], "restore", f"--from={place}")
+
+        with c.Client(node) as client:
+            client.run(f"PREPARE direct AS SELECT {NAME} FROM (VALUES ('Mrs Lee')) AS v (t)")
+            both = "EXECUTE direct; SELECT name_in('Mrs Lee')"
+            self.assertEqual("s Lee\ns Lee", client.run(both))
+            self.assertEqual("", node.sql(PROBLEMS))
+            steno(node, "cluster", "finalize")
+            # Whether or not the repair has ended.
+            self.check_fails(node, "55000|23505", "INSERT INTO guests VALUES (4, 'Mr Lee')")
+            self.assertEqual("Lee\nLee", client.run(both))
+
+        for upgraded in (node, other.nodes[0]):
+            self.check_repaired(upgraded)
+            self.check_conflicts_wait_for_the_user(upgraded)
+            self.check_the_remedies(upgraded)
+            self.check_dumps_as_today(upgraded)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -7,9 +7,11 @@ CI has no build of that release, so run this by hand:
 
 import os
 import subprocess
+import time
 import unittest
 
 from harness import cluster as c
+from harness import replication as r
 from test_pgbench_kill import PROGRESS, Load
 from test_scaling import TIMEOUT_S, LoadedClusterTest, add_node, replicas, steno
 
@@ -106,6 +108,77 @@ class RollingUpgradeTest(LoadedClusterTest):
         c.wait_until(old.serves, TIMEOUT_S, "a quorum of both releases")
         old.sql("CREATE TABLE t AS SELECT 1")
         self.assertEqual("1", new.sql("TABLE t"))
+
+
+class UnreadSlotTest(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(c.Cluster(nodes=1))
+        self.node = self.cluster.nodes[0]
+        self.node.binary = self.old = os.environ["STENO_OLD_BINARY"]
+        self.cluster.start("--locality=region=eu")
+        self.node.sql("ALTER SYSTEM SET steno.gc_ttl = '1s'")
+        self.node.sql("CREATE TABLESPACE eu WITH (regions = 'eu')")
+        self.node.sql("CREATE TABLE plain (id int PRIMARY KEY, v int);"
+                      "CREATE TABLE confined (id int PRIMARY KEY, v int) TABLESPACE eu;"
+                      "CREATE PUBLICATION p FOR ALL TABLES")
+        self.expected = []
+
+    def restart(self, binary):
+        self.assertEqual(0, self.node.stop())
+        self.node.binary = binary
+        self.node.start("--locality=region=eu")
+        self.cluster.wait_serving(self.node)
+
+    def write(self, n):
+        """Each commit has one operation, so that its net effect is the same."""
+        for table, place in (("plain", "pg_default"), ("confined", "eu")):
+            row, gone = f"id[integer]:{n}", f"{table}_{n}"
+            for sql, line in [
+                (f"INSERT INTO {table} VALUES ({n}, 0)", f"{table}: INSERT: {row} v[integer]:0"),
+                (f"TRUNCATE {table}", f"{table}: TRUNCATE: (no-flags)"),
+                (f"INSERT INTO {table} VALUES ({n}, 1)", f"{table}: INSERT: {row} v[integer]:1"),
+                (f"UPDATE {table} SET v = 2", f"{table}: UPDATE: {row} v[integer]:2"),
+                (f"DELETE FROM {table}", f"{table}: DELETE: {row}"),
+                (f"CREATE TABLE {gone} (id int PRIMARY KEY) TABLESPACE {place}", None),
+                (f"INSERT INTO {gone} VALUES ({n})", f"{gone}: INSERT: {row}"),
+                (f"DROP TABLE {gone}", None),
+            ]:
+                r.rows(self.node.url, sql)
+                self.expected += [f"table public.{line}"] if line else []
+
+    def check(self, slot, function="peek"):
+        self.assertEqual(self.expected, [line for line, in r.rows(
+            self.node.url, f"SELECT data FROM pg_logical_slot_{function}_changes('{slot}', NULL, NULL)"
+                           " WHERE data LIKE 'table%'")])
+
+    def binary_changes(self):
+        return [(lsn, bytes(data)) for lsn, data in r.rows(
+            self.node.url, "SELECT lsn, data FROM pg_logical_slot_peek_binary_changes("
+                           "'binary', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')")]
+
+    def test_slots_deliver_all_changes(self):
+        for slot, plugin in (("text", "test_decoding"), ("binary", "pgoutput")):
+            self.node.sql(f"SELECT pg_create_logical_replication_slot('{slot}', '{plugin}')")
+        self.write(1)
+        self.check("text")
+        first = self.binary_changes()
+        for n, binary in ((2, None), (3, self.old), (4, None)):
+            self.restart(binary)
+            self.check("text")
+            self.write(n)
+            self.check("text")
+        finalized = steno(self.node, "cluster", "finalize")
+        self.assertEqual(0, finalized.returncode, finalized.stderr)
+        self.write(5)
+        self.node.sql("INSERT INTO confined VALUES (6, 0); DELETE FROM confined")
+        self.expected += ["table public.confined: INSERT: id[integer]:6 v[integer]:0",
+                          "table public.confined: DELETE: id[integer]:6"]
+        self.restart(None)
+        time.sleep(25)  # the slots hold back the collection, so there is no event to wait for
+        changes = self.binary_changes()
+        self.assertEqual(first, changes[:len(first)])
+        self.assertEqual(len(self.expected), sum(data[:1] in b"IUDT" for _, data in changes))
+        self.check("text", "get")
 
 
 if __name__ == "__main__":

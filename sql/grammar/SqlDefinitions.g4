@@ -321,7 +321,7 @@ alterStatement
     | K_DOMAIN domain=alterDomain
     | holder=(K_SCHEMA | K_DATABASE) name=colId (rename=K_RENAME K_TO newName=colId
         | owner=K_OWNER K_TO role=roleName | change=alterSetting
-        | K_WITH? databaseOptions+=databaseOption+)
+        | K_REFRESH K_COLLATION version=IDENT | K_WITH? databaseOptions+=databaseOption+)
     | user=(K_ROLE | K_USER | K_GROUP) role=roleName
       ( rename=K_RENAME K_TO newName=colId | K_WITH? roleOptions+=roleOption+
       | membership=(K_ADD | K_DROP) K_USER members=roleNames
@@ -495,10 +495,10 @@ createCollation
     (K_FROM from=dottedName | options=definitionList)
   ;
 
-// REFRESH is unsupported, whatever follows it.
 alterCollation
   : K_COLLATION name=objectName
-    (change=renameOrOwnerPhrase to=colLabel | setSchemaPhrase to=colLabel | refresh=K_REFRESH .*?)
+    (change=renameOrOwnerPhrase to=colLabel | setSchemaPhrase to=colLabel
+    | K_REFRESH version=IDENT)
   ;
 
 dropCollation

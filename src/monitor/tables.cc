@@ -56,6 +56,9 @@ constexpr TableSpec kTableSpecs[] = {
     {"index_hints", 16211, Group::kActivity,
      "node int4, time timestamptz, dbid oid, queryid int8, relid oid, columns text, "
      "statement text"},
+    // SQL fills it from the catalog, for the node that is asked.
+    {"outdated_indexes", 16212, Group::kActivity,
+     "database name, table_name text, index_name text"},
     {"backup_status", 16220, Group::kActivity,
      "node int4, location text, encrypted bool, restorable_to timestamptz, overdue bool, "
      "error text"},

@@ -34,7 +34,7 @@ SqlStatus CheckWritable(const TableDescriptor& table) {
     return errors::Make(sqlstate::kWrongObjectType,
                         "cannot change materialized view \"" + table.name + "\"");
   }
-  return CheckCurrentKeys(table, /*writes=*/true);
+  return {};
 }
 
 ScopeTable EntryOf(const BindContext& context, const ViewTarget& view, const std::string& alias) {
@@ -558,6 +558,7 @@ SqlResult<RowRules> OwnRulesOf(const TableDescriptor& table, CatalogView* view) 
 }  // namespace
 
 SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view) {
+  RETURN_IF_ERROR(CheckCurrentKeys(table, /*writes=*/true));
   ASSIGN_OR_RETURN(RowRules rules, OwnRulesOf(table, view));
   ASSIGN_OR_RETURN(rules.bounds, PartitionChecksOf(table, view));
   return rules;

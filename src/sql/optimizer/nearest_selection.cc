@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/rows/vector_index.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -58,6 +59,7 @@ class NearestFinder {
     for (const IndexDescriptor& descriptor : scan_.table->indexes) {
       const std::optional<VectorIndex> index = VectorIndex::Of(*scan_.table, descriptor);
       if (!index.has_value() || !Serves(*index, *distance, distance->args[side])) continue;
+      if (!HasCurrentKeys(*scan_.table, descriptor)) continue;
       auto search = std::make_shared<NearestSearch>();
       search->index_id = descriptor.id;
       search->distance = distance;

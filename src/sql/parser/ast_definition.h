@@ -480,6 +480,8 @@ struct ReindexStatement final : StatementNode<StatementKind::kReindex> {
   QualifiedName name;                // may be empty for a database
   bool concurrently = false;
   bool verbose = false;
+  // ALTER DATABASE .. REFRESH COLLATION VERSION, or ALTER COLLATION .. REFRESH VERSION.
+  bool refreshes_version = false;
 };
 
 // CHECK TABLE and CHECK DATABASE, which PostgreSQL does not have.

@@ -183,7 +183,7 @@ void Fields(const CreateDomainStatement& n, V&& v) {
 template <typename V>
 void Fields(const ReindexStatement& n, V&& v) {
   v("object", n.object), v("name", n.name), v("concurrently", n.concurrently);
-  v("verbose", n.verbose);
+  v("verbose", n.verbose), v("refreshes_version", n.refreshes_version);
 }
 template <typename V>
 void Fields(const CheckStatement& n, V&& v) {

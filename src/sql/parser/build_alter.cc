@@ -95,6 +95,8 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
     statement = AlterType(c->type);
   } else if (c->domain != nullptr) {
     statement = AlterDomain(c->domain);
+  } else if (c->version != nullptr) {
+    statement = RefreshVersion(ObjectOf(c->holder), Plain(Word(c->name), Pos(c->name)), c->version);
   } else if (!c->databaseOptions.empty()) {
     if (Is(c->holder, P::K_SCHEMA)) FailAfter(c->name);
     statement = Database(c->name, c->databaseOptions, /*alters=*/true);
@@ -122,13 +124,10 @@ ast::StatementPtr TreeBuilder::Alter(P::AlterStatementContext* c) {
   } else if (c->change != nullptr) {
     if (c->holder != nullptr && !Is(c->holder, P::K_DATABASE)) FailNear(c->change->start);
     statement = AlterSetting(c);
+  } else if (c->holder != nullptr && c->rename != nullptr) {
+    statement = Rename(ObjectOf(c->holder), Plain(Word(c->name), Pos(c->name)), Word(c->newName));
   } else if (c->holder != nullptr) {
-    const ast::QualifiedName name = Plain(Word(c->name), Pos(c->name));
-    if (c->rename != nullptr) {
-      statement = Rename(ObjectOf(c->holder), name, Word(c->newName));
-    } else {
-      statement = Owner(ObjectOf(c->holder), name, Role(c->role));
-    }
+    statement = Owner(ObjectOf(c->holder), Plain(Word(c->name), Pos(c->name)), Role(c->role));
   } else if (c->membership != nullptr) {
     if (!Is(c->user, P::K_GROUP)) FailNear(c->membership);
     auto node = MakeNode<ast::GrantStatement>(0);
@@ -481,9 +480,7 @@ ast::StatementPtr TreeBuilder::AlterDomain(P::AlterDomainContext* c) {
 
 ast::StatementPtr TreeBuilder::AlterCollation(P::AlterCollationContext* c) {
   const ast::ObjectType object = ast::ObjectType::kCollation;
-  if (c->refresh != nullptr) {
-    Fail(errors::FeatureNotSupported("this form of ALTER COLLATION is not supported"));
-  }
+  if (c->version != nullptr) return RefreshVersion(object, Qualified(c->name), c->version);
   if (c->change == nullptr) {
     auto node = MakeNode<ast::SetSchemaStatement>(0);
     node->object = object;

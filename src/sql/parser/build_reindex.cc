@@ -46,6 +46,16 @@ ast::StatementPtr TreeBuilder::Reindex(P::ReindexStatementContext* c) {
   return node;
 }
 
+ast::StatementPtr TreeBuilder::RefreshVersion(ast::ObjectType object, ast::QualifiedName name,
+                                              const antlr4::Token* version) {
+  if (object == ast::ObjectType::kSchema || Text(version) != "version") FailNear(version);
+  auto node = MakeNode<ast::ReindexStatement>(0);
+  node->object = object;
+  node->name = std::move(name);
+  node->refreshes_version = true;
+  return node;
+}
+
 ast::StatementPtr TreeBuilder::CheckTables(P::CheckStatementContext* c) {
   auto node = MakeNode<ast::CheckStatement>(Pos(c));
   BooleanOptions(c->options, "CHECK", {{"verbose", &node->verbose}});

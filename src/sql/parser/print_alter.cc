@@ -251,6 +251,13 @@ void SqlPrinter::Node(const ast::AllInTablespaceStatement& n) {
 }
 
 void SqlPrinter::Node(const ast::ReindexStatement& n) {
+  if (n.refreshes_version) {
+    const bool of_database = n.object == ast::ObjectType::kDatabase;
+    out_ += of_database ? "ALTER DATABASE " : "ALTER COLLATION ";
+    Name(n.name);
+    out_ += of_database ? " REFRESH COLLATION VERSION" : " REFRESH VERSION";
+    return;
+  }
   out_ += n.verbose ? "REINDEX (VERBOSE) " : "REINDEX ";
   Add(n.object.has_value() ? WordOf(*n.object) : "SYSTEM");
   AddIf(n.concurrently, " CONCURRENTLY");

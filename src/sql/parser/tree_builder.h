@@ -285,6 +285,8 @@ class TreeBuilder {
 
   // --- REINDEX and CHECK (build_reindex.cc) ---
   ast::StatementPtr Reindex(P::ReindexStatementContext* c);
+  ast::StatementPtr RefreshVersion(ast::ObjectType object, ast::QualifiedName name,
+                                   const antlr4::Token* version);
   ast::StatementPtr CheckTables(P::CheckStatementContext* c);
   // Sets the flags that `c` names, if it is not null. Fails for an option that is not in `known`.
   void BooleanOptions(P::BooleanOptionsContext* c, std::string_view verb,

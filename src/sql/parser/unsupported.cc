@@ -197,8 +197,8 @@ class Finder {
     }
     if (verb != "alter" || object != "database") return false;
     constexpr std::string_view kKnown[] = {
-        "",          "rename", "owner", "set", "reset", "with", "is_template", "allow_connections",
-        "tablespace"};
+        "",           "rename", "owner", "set", "reset", "with", "is_template", "allow_connections",
+        "tablespace", "refresh"};
     return !Contains(kKnown, Word(at + 2));
   }
 

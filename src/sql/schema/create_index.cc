@@ -16,6 +16,7 @@
 #include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/inverted_index.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/rows/vector_index.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/routine_calls.h"
@@ -24,6 +25,7 @@
 #include "sql/schema/event/ddl_effects.h"
 #include "sql/schema/index/inner_index.h"
 #include "sql/schema/index/online_index.h"
+#include "sql/schema/index/outdated_keys.h"
 #include "sql/schema/index/vector_definition.h"
 #include "sql/schema/statements.h"
 #include "sql/schema/table/partitions.h"
@@ -314,6 +316,7 @@ Task<SqlResult<IndexBuild>> AddIndex(const ast::CreateIndexStatement* create, bo
   if (online || alone) index.state = ElementState::kWriteOnly;
   table->indexes.push_back(std::move(index));
   if (online) {
+    CO_RETURN_IF_ERROR(CheckCurrentIndex(WithKeyVersions(*table, *context), made.index));
     PutTable(*std::move(table), context);
     co_return made;
   }

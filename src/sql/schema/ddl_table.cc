@@ -369,6 +369,17 @@ DdlRow Row(const ast::TruncateStatement& s) {
 }
 
 DdlRow Row(const ast::ReindexStatement& s) {
+  if (s.refreshes_version) {
+    const bool of_database = s.object == ast::ObjectType::kDatabase;
+    return {of_database ? "ALTER DATABASE" : "ALTER COLLATION",
+            Run<Reindex>,
+            CheckedIn("Reindex"),
+            kLast,
+            kDdl,
+            kKeeps,
+            Named(s.name, Lookup::kNone),
+            of_database ? Silent() : Fires()};
+  }
   const bool of_relation = s.object.has_value() && LookupOf(*s.object) == Lookup::kRelation;
   return {"REINDEX", Run<Reindex>, CheckedIn("UpkeepTargets::Find"),       kLast, kMisc,
           kKeeps,    {},           of_relation ? FiresOn(s.name) : Fires()};

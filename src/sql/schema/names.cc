@@ -16,6 +16,7 @@
 #include "sql/exec/write/open_writers.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/event/ddl_effects.h"
+#include "sql/schema/index/outdated_keys.h"
 #include "sql/schema/name_reader.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/table/row_types.h"
@@ -361,8 +362,8 @@ void Put(Relation relation, SchemaContext* context) {
 
 void PutTable(TableDescriptor table, SchemaContext* context) {
   ++table.version;
-  NoteCollationVersions(&table);
-  Put(std::make_shared<const TableDescriptor>(std::move(table)), context);
+  Put(std::make_shared<const TableDescriptor>(WithKeyVersions(std::move(table), *context)),
+      context);
 }
 
 void PutChanged(Relation relation, SchemaContext* context) {

@@ -7,6 +7,7 @@
 
 #include "kv/api/keys.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/write/bulk_writer.h"
 #include "sql/exec/write/open_writers.h"
@@ -14,6 +15,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/index/index_expressions.h"
+#include "sql/schema/index/outdated_keys.h"
 #include "sql/schema/index/vector_build.h"
 #include "sql/schema/statements.h"
 #include "sql/types/errors.h"
@@ -145,6 +147,8 @@ static Task<SqlStatus> ScanIntoIndexes(const TableDescriptor* from, const TableD
                                        std::function<SqlStatus(Row*)> map, SchemaContext* context,
                                        bool calls) {
   const RowReader reader(from, &from->primary(), AllOrdinals(*from));
+  const TableDescriptor noted = WithKeyVersions(*to, *context);
+  for (const uint32_t id : index_ids) CO_RETURN_IF_ERROR(CheckCurrentIndex(noted, id));
   std::vector<const IndexDescriptor*> indexes;
   for (uint32_t id : index_ids) indexes.push_back(to->FindIndex(id));
   // A rewrite cannot map its rows twice, so it leaves finding the cells to their upkeep.

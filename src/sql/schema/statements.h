@@ -133,8 +133,6 @@ SqlStatus CheckDefinition(const ast::ColumnDef& definition);
 // Gives the column, whose type is known, the collation; empty: its type's own. 42704, 42804.
 SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
                        const SchemaContext& context);
-// Notes by which version of their rules the keys of columns are made that have none yet.
-void NoteCollationVersions(TableDescriptor* table);
 // 42P16 for a type that no column can have; 42P22 where it has contradicting collations.
 SqlStatus CheckColumnType(const ColumnDescriptor& column);
 // A column's definition without its constraints other than NOT NULL and DEFAULT.

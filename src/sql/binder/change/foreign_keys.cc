@@ -10,6 +10,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/types/errors.h"
 
@@ -86,7 +87,8 @@ SqlStatus FindChildIndexes(ForeignKey* key) {
     ids.push_back(key->child->columns[static_cast<size_t>(ordinal)].id);
   }
   key->child_index = IndexBeginningWith(*key->child, ids);
-  if (key->parent_index != 0 && key->child_index != 0) return {};
+  if (key->parent_index != 0 && key->child_index != 0)
+    return CheckCurrentIndex(*key->child, key->child_index);
   return errors::DataCorrupted("foreign key \"" + key->constraint.name + "\" has lost an index");
 }
 
@@ -280,6 +282,7 @@ class Gatherer {
       key.parent_ordinals = OrdinalsOf(*key.parent, constraint.referenced_column_ids);
       key.parent_index = ReferencedIndex(*key.parent, constraint.referenced_column_ids);
       RETURN_IF_ERROR(FindChildIndexes(&key));
+      RETURN_IF_ERROR(CheckCurrentIndex(*key.parent, key.parent_index));
     }
     out_->keys.push_back(std::move(key));
     places_[name] = out_->keys.size() - 1;

@@ -10,6 +10,7 @@
 #include "monitor/tables.h"
 #include "sql/catalog/describe/border_names.h"
 #include "sql/catalog/objects/tablespaces.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/upgrade/pattern_users.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -74,6 +75,13 @@ FROM (SELECT slot_name, state, pid,
       FROM {slots} AS s, (VALUES (true), (false)) AS v (is_lag)) d) w
   GROUP BY slot_name, state, pid) s
 WHERE state IN ('lost', 'stalled') AND pg_catalog.pg_has_role('pg_read_all_stats', 'USAGE')
+UNION ALL
+SELECT 1, format('Indexes in database %s were sorted by another version of ICU, so this node '
+    'cannot write their tables: %s', database,
+    left(string_agg(index_name, ', ' ORDER BY index_name), 200)),
+  format('Once all nodes have the same version, connect to that database and run: '
+    'ALTER DATABASE %I REFRESH COLLATION VERSION;', database), '/'
+FROM {outdated_indexes} AS o GROUP BY database
 UNION ALL
 SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_discarded,
     left(query, 200)),
@@ -240,9 +248,25 @@ class CatalogNamer {
   std::map<DescriptorId, NamedTable> tables_;
 };
 
+void FillOutdatedIndexes(const VirtualContext& context, RowMaker& row) {
+  const CatalogSnapshot& snapshot = context.snapshot;
+  if (!snapshot.roles->Inherits(context.session.user_id(), kReadAllStatsRole)) return;
+  for (const TablePtr& table : snapshot.tables) {
+    for (const IndexDescriptor& index : table->indexes) {
+      if (HasCurrentKeys(*table, index)) continue;
+      row.Text("database", DatabaseName(snapshot, table->database_id))
+          .Text("table_name", QuoteIdentifier(SchemaName(snapshot, table->schema_id)) + "." +
+                                  QuoteIdentifier(table->name))
+          .Text("index_name", index.name)
+          .Emit();
+    }
+  }
+}
+
 }  // namespace
 
 void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, RowMaker& row) {
+  if (table.name == "outdated_indexes") return FillOutdatedIndexes(context, row);
   constexpr size_t kKeyColumns = 3;
   constexpr size_t kUserCell = 2;
   constexpr size_t kHintedTableCell = 4;

@@ -8,6 +8,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/sorted_rows.h"
 #include "sql/catalog/rows/entry_size.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/table_codec.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/event/ddl_effects.h"
@@ -63,6 +64,7 @@ Task<SqlResult<TableDescriptor>> ReadIndexedTable(kv::Txn* txn, const IndexBuild
                       co_await Catalog::ReadDescriptor(txn, build->table, /*lock=*/false));
   auto* const table = descriptor.has_value() ? std::get_if<TableDescriptor>(&*descriptor) : nullptr;
   if (table == nullptr || Find(*table, build->index) == nullptr) co_return Gone();
+  CO_RETURN_IF_ERROR(CheckCurrentIndex(*table, Find(*table, build->index)->id));
   co_return std::move(*table);
 }
 

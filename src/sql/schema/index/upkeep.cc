@@ -1,15 +1,19 @@
 // CHECK and REINDEX: which tables they take, and what they report. REINDEX repairs an index in
-// place, so it is always concurrent, and writes only the entries that are wrong.
+// place, so it is always concurrent, and writes only the entries that are wrong. Only a table with
+// keys of another version of ICU is written anew.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "sql/binder/expr/collations.h"
 #include "sql/catalog/access/role_rules.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/temporary.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/index/outdated_keys.h"
 #include "sql/schema/index/table_check.h"
 #include "sql/schema/index/vector_upkeep.h"
 #include "sql/schema/scoped_view.h"
@@ -47,6 +51,28 @@ class UpkeepTargets {
     all.insert(all.end(), found_.begin(), found_.end());
     co_return found;
   }
+
+  // Finds the database's tables whose outdated keys may be made by these rules.
+  Task<SqlStatus> FindUsersOf(Collation rules) {
+    CO_ASSIGN_OR_RETURN(catalog_, co_await context_.catalog->LoadSnapshot(context_.txn));
+    for (const TablePtr& table : catalog_->tables) {
+      const auto is_user = [&](const IndexDescriptor& index) {
+        if (HasCurrentKeys(*table, index)) return false;
+        return std::ranges::any_of(table->columns, [&](const ColumnDescriptor& column) {
+          return column.only_in_indexes() || CollationOf(column.type.id) == rules;
+        });
+      };
+      if (table->database_id != context_.scope.database_id) continue;
+      if (std::ranges::none_of(table->indexes, is_user)) continue;
+      CO_RETURN_IF_ERROR(co_await CheckMayChange(table, kToMaintain, &context_));
+      Add(table, 0);
+    }
+    all = std::move(found_);
+    co_return SqlStatus();
+  }
+
+  // REQUIRES: a search has succeeded.
+  const CatalogSnapshot& catalog() const { return *catalog_; }
 
   std::vector<UpkeepTarget> all;
 
@@ -210,6 +236,56 @@ void ReportCutValues(const UpkeepTarget& target, SchemaHost* host) {
   }
 }
 
+Task<SqlStatus> RebuildOutdated(const UpkeepTargets* targets, SchemaContext* context) {
+  for (const UpkeepTarget& target : targets->all) {
+    if (!HasOutdatedKeys(*target.table)) continue;
+    std::optional<WithoutSearchPath> confined;
+    if (target.is_foreign) confined.emplace(context);
+    CO_RETURN_IF_ERROR(co_await RebuildOutdatedKeys(target.table->id, context));
+    context->notice("NOTICE", errors::Make("00000", "rebuilt " + target.Name(target.table->name) +
+                                                        " with this node's version of ICU"));
+  }
+  co_return SqlStatus();
+}
+
+Task<SqlResult<std::string>> RefreshDatabaseVersion(ast::QualifiedName name,
+                                                    SchemaContext* context) {
+  UpkeepTargets targets(context);
+  CO_RETURN_IF_ERROR(co_await targets.Find(ast::ObjectType::kDatabase, std::move(name)));
+  CO_RETURN_IF_ERROR(co_await RebuildOutdated(&targets, context));
+  for (const CollationPtr& collation : targets.catalog().collations) {
+    if (collation->database_id != context->scope.database_id) continue;
+    CO_RETURN_IF_ERROR(co_await RefreshRulesVersion(collation->id, context));
+  }
+  co_return std::string("ALTER DATABASE");
+}
+
+Task<SqlResult<std::string>> RefreshCollationVersion(ast::QualifiedName name,
+                                                     SchemaContext* context) {
+  ast::Names names = {name.name};
+  if (!name.schema.empty()) names.insert(names.begin(), name.schema);
+  FoundCollation found;
+  std::function<SqlStatus()> find = [&]() -> SqlStatus {
+    ASSIGN_OR_RETURN(found, FindCollation(names, context->view));
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(find), context));
+  std::string what = "collation " + name.name;
+  if (found.oid < kFirstUserId) {
+    CO_RETURN_IF_ERROR(co_await CheckActsAs(kRootRoleId, std::move(what), context));
+  } else {
+    CO_ASSIGN_OR_RETURN(Relation collation, co_await LockRelation(found.oid, context));
+    CO_RETURN_IF_ERROR(co_await CheckOwns(std::move(collation), std::move(what), context));
+    CO_RETURN_IF_ERROR(co_await RefreshRulesVersion(found.oid, context));
+  }
+  if (!ComparesBytes(found.rules)) {
+    UpkeepTargets targets(context);
+    CO_RETURN_IF_ERROR(co_await targets.FindUsersOf(found.rules));
+    CO_RETURN_IF_ERROR(co_await RebuildOutdated(&targets, context));
+  }
+  co_return std::string("ALTER COLLATION");
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* check, SchemaContext* context) {
@@ -240,6 +316,11 @@ Task<SqlResult<std::string>> CheckTables(const ast::CheckStatement* check, Schem
 }
 
 Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* reindex, SchemaContext* context) {
+  if (reindex->refreshes_version) {
+    const bool of_database = reindex->object == ast::ObjectType::kDatabase;
+    co_return co_await (of_database ? RefreshDatabaseVersion(reindex->name, context)
+                                    : RefreshCollationVersion(reindex->name, context));
+  }
   UpkeepTargets targets(context);
   SqlStatus found =
       co_await targets.Find(reindex->object.value_or(ast::ObjectType::kDatabase), reindex->name);
@@ -249,6 +330,7 @@ Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* reindex, Schem
     targets.all.clear();
   }
   for (size_t i = 0; i < targets.all.size(); ++i) {
+    if (HasOutdatedKeys(*targets.all[i].table)) continue;
     std::optional<WithoutSearchPath> confined;
     if (targets.all[i].is_foreign) confined.emplace(context);
     CO_ASSIGN_OR_RETURN(
@@ -267,6 +349,8 @@ Task<SqlResult<std::string>> Reindex(const ast::ReindexStatement* reindex, Schem
                                                       stray ? "removed" : "added", finding.count)));
     }
   }
+  // Last, because once the transaction has written, repairs cannot take short steps beside it.
+  CO_RETURN_IF_ERROR(co_await RebuildOutdated(&targets, context));
   co_return std::string("REINDEX");
 }
 

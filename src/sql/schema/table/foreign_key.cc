@@ -7,10 +7,12 @@
 #include <set>
 
 #include "sql/binder/change/foreign_keys.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/foreign_keys/references.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/cron_extension.h"
+#include "sql/schema/index/outdated_keys.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation.h"
@@ -363,6 +365,8 @@ static Task<SqlResult<std::shared_ptr<ForeignKeys>>> LoadOneKey(const TableDescr
   CO_ASSIGN_OR_RETURN(key.parent, co_await LoadPartitions(key.parent, context));
   key.child_index = IndexBeginningWith(*child, constraint->column_ids);
   key.parent_index = ReferencedIndex(*key.parent, constraint->referenced_column_ids);
+  CO_RETURN_IF_ERROR(CheckCurrentIndex(WithKeyVersions(*child, *context), key.child_index));
+  CO_RETURN_IF_ERROR(CheckCurrentIndex(WithKeyVersions(*key.parent, *context), key.parent_index));
   for (const uint32_t id : constraint->column_ids) {
     key.child_ordinals.push_back(child->OrdinalOf(id));
   }

@@ -170,13 +170,6 @@ Task<SqlStatus> WarnOfUnnamedRules(std::set<Collation> dropped, SchemaContext* c
   co_return SqlStatus();
 }
 
-void NoteCollationVersions(TableDescriptor* table) {
-  for (ColumnDescriptor& column : table->columns) {
-    const Collation rules = CollationOf(column.type.id);
-    if (column.collation_version.empty()) column.collation_version = CollationVersion(rules);
-  }
-}
-
 Task<SqlResult<std::string>> CreateCollation(const ast::CreateCollationStatement* create,
                                              SchemaContext* context) {
   const std::string tag = "CREATE COLLATION";

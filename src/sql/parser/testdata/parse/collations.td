@@ -47,9 +47,10 @@ CREATE COLLATION c FROM 'C'
                         ^
 
 parse
-ALTER COLLATION c REFRESH VERSION
+ALTER COLLATION c REFRESH VERSION; ALTER DATABASE d REFRESH COLLATION VERSION
 ----
-0A000: this form of ALTER COLLATION is not supported
+reindex object=collation name=c refreshes_version
+reindex object=database name=d refreshes_version
 
 parse
 ALTER COLLATION c SET s

@@ -19,6 +19,7 @@ JOBS = [
         "STENO_INCIDENT_SEED={seed} build/release/src/sim/sim_test --gtest_filter='Seeds/Incidents.*'"),
     Job("contexts", "tests/sql/logic --sample=100 --pairs --seed={seed}", share=2),
     Job("dependencies", "tests/sql/dependency_matrix.py --full", repeats=False),
+    Job("ddl_histories", "tests/sql/ddl_histories.py --seed {seed} --seconds {seconds}", share=2),
     Job("dumps", "tests/sql/logic --context=dump", repeats=False),
     Job("remote", "tests/sql/logic --repeat --remote", repeats=False),
     Job("streams", "env -C tests/cluster STENO_STREAM_SEED={seed} STENO_STREAM_SECONDS={seconds} "

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/binder/change/arbiter_parameters.h"
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
@@ -548,8 +549,7 @@ class InsertBinder {
     }
     ExprList conditions;
     if (conflict.arbiter_where != nullptr) {
-      ASSIGN_OR_RETURN(const ExprPtr where,
-                       BindOnRow(named, *conflict.arbiter_where, Computation::kIndexPredicate));
+      ASSIGN_OR_RETURN(const ExprPtr where, BindArbiterWhere(named, *conflict.arbiter_where));
       RETURN_IF_ERROR(NoteArbiterNames(*conflict.arbiter_where));
       SplitConjuncts(where, &conditions);
     }
@@ -561,18 +561,50 @@ class InsertBinder {
              std::set(c.column_ids.begin(), c.column_ids.end()) == wanted;
     }));
     MoveBareColumns(&expressions, &wanted);
+    return ChooseArbiters(wanted, expressions, conditions);
+  }
+
+  SqlStatus ChooseArbiters(const std::set<uint32_t>& wanted, const ExprList& expressions,
+                           const ExprList& conditions) {
+    ExprPtr of_first;  // what the first index requires of the parameters; null: nothing
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
-      ASSIGN_OR_RETURN(const bool matches, Arbitrates(index, wanted, expressions, conditions));
-      if (matches) node_->conflict_indexes.push_back(index.id);
+      ExprList values;
+      ASSIGN_OR_RETURN(const bool matches,
+                       Arbitrates(index, wanted, expressions, conditions, &values));
+      if (!matches) continue;
+      const ExprPtr required = values.empty() ? nullptr : RequireArbiterValues(std::move(values));
+      if (node_->conflict_indexes.empty()) of_first = required;
+      const bool is_same = required == nullptr || of_first == nullptr ? required == of_first
+                                                                      : Equal(*required, *of_first);
+      if (!is_same)
+        return Unsupported("choosing among indexes by a parameter in ON CONFLICT is", 0);
+      node_->conflict_indexes.push_back(index.id);
     }
     // A dump creates functions before indexes.
-    if (node_->conflict_indexes.empty() && context_.will_run) {
-      return errors::Make(sqlstate::kInvalidColumnReference,
-                          "there is no unique or exclusion constraint matching the ON CONFLICT "
-                          "specification");
-    }
+    if (node_->conflict_indexes.empty() && context_.will_run) return NoMatchingArbiter();
+    if (of_first != nullptr) node_->inputs[0] = FilterOf(std::move(node_->inputs[0]), of_first);
     return {};
+  }
+
+  // The result is over the table's ordinals.
+  SqlResult<ExprPtr> BindArbiterWhere(const TableDescriptor& table, const ast::Expr& where) {
+    SqlResult<ExprPtr> stored = BindOnRow(table, where, Computation::kIndexPredicate);
+    // The plan cache runs a statement with its literals if this fails.
+    if (stored.has_value() || stored.error().sqlstate != sqlstate::kUndefinedParameter ||
+        context_.parameters.are_literals)
+      return stored;
+    const std::vector<ColumnId> ids = AddRowColumns(&context_, table, table.name);
+    Scope scope;
+    AddRowToScope(table, table.name, ids, &scope);
+    Pending pending;
+    ExprBinder binder(&context_, &scope, nullptr, &pending, {.construct = "index predicates"});
+    ASSIGN_OR_RETURN(const ExprPtr bound, binder.BindBool(where, "WHERE"));
+    std::set<int> used;
+    CollectColumns(*bound, &used);
+    if (!std::ranges::includes(ids, used)) return NoMatchingArbiter();
+    return RemapColumns(
+        bound, [&](int id) { return static_cast<int>(std::ranges::find(ids, id) - ids.begin()); });
   }
 
   SqlResult<ExprPtr> BindOnRow(const TableDescriptor& table, const ast::Expr& expr,
@@ -595,9 +627,10 @@ class InsertBinder {
   }
 
   // Whether the index is over just these columns and expressions, and has all rows for which the
-  // conditions hold.
+  // conditions hold. `values` gets what that requires of their parameters.
   SqlResult<bool> Arbitrates(const IndexDescriptor& index, const std::set<uint32_t>& wanted,
-                             const ExprList& expressions, const ExprList& conditions) const {
+                             const ExprList& expressions, const ExprList& conditions,
+                             ExprList* values) const {
     const auto in = [](const ExprList& list, const Expr& e) {
       const ExprPtr plain = WithoutFieldNames(std::make_shared<const Expr>(e));
       return std::ranges::any_of(
@@ -624,7 +657,11 @@ class InsertBinder {
         ComputationOf(ColumnAt(table_->OrdinalOf(index.predicate_column)), *table_, context_.view));
     ExprList needed;
     SplitConjuncts(predicate, &needed);
-    return std::ranges::all_of(needed, [&](const ExprPtr& e) { return in(conditions, *e); });
+    return std::ranges::all_of(needed, [&](const ExprPtr& e) {
+      return in(conditions, *e) || std::ranges::any_of(conditions, [&](const ExprPtr& written) {
+               return MatchesWithParameters(written, e, values);
+             });
+    });
   }
 
   BindContext& context_;

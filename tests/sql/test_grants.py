@@ -2,6 +2,7 @@
 
 import unittest
 
+import schema_dump
 from harness import logic_servers, wire
 
 
@@ -85,6 +86,79 @@ class GrantsTest(unittest.TestCase):
         self.check_steps("harder", ("bob", "SELECT prosrc FROM pg_proc", "42501"))
         self.check_steps("hard", ("root", "DROP DATABASE harder"), ("root", "DROP OWNED BY bob"),
                          ("root", "DROP ROLE bob"))
+
+    def test_a_revoked_function_has_no_other_entrance(self):
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER fay", "CREATE DATABASE fays OWNER fay"))
+        uses = ("TABLE v", "SELECT inlined('a')", "SELECT ### 'a'", "SELECT folded('a')",
+                "SELECT * FROM md5('a')", "INSERT INTO t DEFAULT VALUES", "SELECT FROM t WHERE md5(a) = ''",
+                "BEGIN; CREATE INDEX ON t (md5(a))", "SELECT concat(VARIADIC ARRAY['a'])",
+                "SELECT '[1]'::vector <=> '[2]'",
+                "SELECT sum(1) OVER ()", "BEGIN; CREATE OPERATOR ##! (rightarg = text, function = md5)",
+                "BEGIN; CREATE AGGREGATE other(text) (sfunc = textcat, stype = text, finalfunc = md5)")
+        self.check_steps(
+            "fays",
+            ("root", "CREATE EXTENSION vector; CREATE VIEW v AS SELECT md5('a'); GRANT SELECT ON v TO fay"),
+            ("fay", """CREATE TABLE t (a text DEFAULT md5('a'));
+                       CREATE FUNCTION inlined(a text) RETURNS text IMMUTABLE RETURN md5(a);
+                       CREATE OPERATOR ### (rightarg = text, function = md5);
+                       CREATE AGGREGATE folded(text) (sfunc = textcat, stype = text, finalfunc = md5)"""),
+            *(("fay", sql) for sql in uses),
+            ("root", """REVOKE ALL ON FUNCTION md5(text), concat, cosine_distance(vector, vector), sum(int)
+                        FROM PUBLIC"""),
+            *(("fay", sql, "42501") for sql in uses))
+
+    def test_a_dump_has_the_privileges_on_built_in_objects(self):
+        self.assertEqual([], self.run_in("defaultdb", "CREATE USER hal", "CREATE DATABASE dumped",
+                                         "CREATE DATABASE restored"))
+        self.assertEqual([], self.run_in("dumped", """
+            CREATE EXTENSION pgcrypto; REVOKE ALL ON ALL FUNCTIONS IN SCHEMA public FROM PUBLIC;
+            CREATE EXTENSION pg_stat_statements; REVOKE ALL ON ALL TABLES IN SCHEMA public FROM PUBLIC;
+            REVOKE ALL ON FUNCTION md5(text), max(int), sum(int), concat FROM PUBLIC;
+            REVOKE ALL ON pg_proc FROM PUBLIC;
+            GRANT SELECT (proname) ON pg_proc TO hal;
+            GRANT ALL ON FUNCTION gen_salt(text), sum(int) TO hal"""))
+        dumped = schema_dump.dump(self.port, "dumped")
+        self.assertIn("ON TABLE public.pg_stat_statements FROM PUBLIC", dumped)
+        self.assertNotIn("vector", dumped)
+        schema_dump.restore(self.port, "restored", dumped)
+        schema_dump.check_same(self.port, "dumped", "restored")
+        self.check_steps("restored", ("hal", "SELECT gen_salt('bf'), sum(1)"),
+                         ("hal", "SELECT proname FROM pg_proc LIMIT 1"),
+                         ("hal", "TABLE pg_stat_statements", "42501"),
+                         *(("hal", f"SELECT {what}", "42501")
+                           for what in ("md5('')", "digest('', 'md5')", "max(1)", "prosrc FROM pg_proc")))
+
+    def test_only_superusers_see_verifiers(self):
+        sees = "SELECT 1 / count({}) FROM {} WHERE {} = 'pooler'".format
+        self.check_steps(
+            "defaultdb",
+            ("root", """CREATE USER pooler PASSWORD 'secret' IN ROLE pg_read_all_data;
+                        CREATE VIEW shadow AS SELECT usename, passwd FROM pg_shadow;
+                        CREATE FUNCTION logins() RETURNS SETOF shadow SECURITY DEFINER LANGUAGE sql
+                          AS 'TABLE public.shadow'"""),
+            ("root", sees("rolpassword", "pg_authid", "rolname")),
+            ("pooler", sees("rolpassword", "pg_authid", "rolname"), "22012"),
+            ("pooler", sees("passwd", "pg_shadow", "usename"), "22012"),
+            ("pooler", sees("passwd", "shadow", "usename"), "22012"),
+            ("pooler", sees("passwd", "logins()", "usename")))
+
+    def test_changes_that_read_nothing(self):
+        self.check_steps(
+            "defaultdb",
+            ("root", """CREATE USER gil; CREATE ROLE writers; ALTER ROLE writers USER gil;
+                        CREATE TABLE lists (a int[]); GRANT UPDATE ON lists TO writers;
+                        CREATE VIEW front WITH (security_invoker) AS TABLE lists; GRANT ALL ON front TO gil;
+                        CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+                        CREATE TRIGGER skip INSTEAD OF INSERT OR DELETE ON front
+                          FOR EACH ROW EXECUTE FUNCTION skip()"""),
+            ("gil", "UPDATE lists SET a[1] = 1"),
+            ("gil", "UPDATE lists SET a[1] = a[2]", "42501"),
+            ("gil", "UPDATE lists SET a[a[2]] = 1", "42501"),
+            ("gil", "UPDATE lists SET a[1] = 1 RETURNING a", "42501"),
+            ("gil", "INSERT INTO front VALUES ('{}')"),
+            ("gil", "INSERT INTO front TABLE front", "42501"),
+            ("gil", "INSERT INTO front VALUES ('{}') RETURNING (SELECT a FROM lists)", "42501"),
+            ("gil", "DELETE FROM front", "42501"))
 
     def test_a_cached_plan_notices_a_revocation(self):
         self.assertEqual([], self.run_in("defaultdb", "CREATE USER dee", "CREATE DATABASE planned"))

@@ -10,6 +10,7 @@
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/routine/routine_access.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/whole_rows.h"
 #include "sql/binder/upgrade/old_patterns.h"
@@ -31,6 +32,7 @@ SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::
     RETURN_IF_ERROR(
         CheckNewSyntax(context.view, call->function->added_in, "operator " + std::string(name)));
   }
+  if (call.has_value()) RETURN_IF_ERROR(CheckMayExecuteBuiltin(context, name, call->function->oid));
   return call;
 }
 

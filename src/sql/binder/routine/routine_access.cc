@@ -30,18 +30,19 @@ bool ChecksCalls(const BindContext& context) {
 // Only an object that is closed to PUBLIC makes the plan depend on the roles, which costs a read.
 SqlStatus CheckBuiltinObject(CatalogView* view, DescriptorId user, const BuiltinObject& object) {
   const DescriptorId database = view->scope().database_id;
-  const Roles* const roles = view->FindRolesForPublic();
+  const Roles* const roles = view->FindRoles(kPublicRole);
   if (roles == nullptr) return NeedsLoading();
   if (BuiltinAccessOf(*roles, database).IsOpenToAll(object)) return {};
   return CheckMayUseBuiltin(*view->FindRoles(user), database, user, object);
 }
 
 SqlStatus CheckBuiltinAcl(CatalogView* view, DescriptorId user, uint32_t oid) {
-  const Roles* const roles = view->FindRolesForPublic();
+  const BuiltinFunction* const function = FindCalledBuiltin(oid);
+  if (function == nullptr) return {};
+  const Roles* const roles = view->FindRoles(kPublicRole);
   if (roles == nullptr) return NeedsLoading();
   if (!BuiltinAccessOf(*roles, view->scope().database_id).has_functions()) return {};
-  const BuiltinFunction* const function = FindCalledBuiltin(oid);
-  return function == nullptr ? SqlStatus() : CheckBuiltinObject(view, user, function->object);
+  return CheckBuiltinObject(view, user, function->object);
 }
 
 SqlStatus CheckSchemaOfExtension(std::string_view extension, DescriptorId user, CatalogView* view) {

@@ -1,6 +1,7 @@
 #include "sql/catalog/access/builtin_objects.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "sql/catalog/describe/system_objects.h"
@@ -11,6 +12,7 @@
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
+#include "sql/expr/operator_table.h"
 #include "sql/types/extension_types.h"
 
 namespace steno::sql {
@@ -90,6 +92,25 @@ std::vector<BuiltinFunction> ListBuiltinFunctions() {
   return all;
 }
 
+// The OID of a function by that of its operator.
+using OperatorFunctions = std::map<uint32_t, uint32_t>;
+
+OperatorFunctions ListOperatorFunctions() {
+  // In PostgreSQL, the operators that compute the same have functions of their own.
+  constexpr std::string_view kSeparate[] = {"abs", "cbrt", "mod", "pow", "power", "sqrt"};
+  std::multimap<Kernel, const FunctionDef*> by_kernel;
+  for (const FunctionDef* const def : AllFunctions()) {
+    if (std::ranges::count(kSeparate, def->name) == 0) by_kernel.emplace(def->kernel, def);
+  }
+  OperatorFunctions functions;
+  for (const FunctionDef* const op : AllOperators()) {
+    for (auto [same, end] = by_kernel.equal_range(op->kernel); same != end; ++same) {
+      if (same->second->params == op->params) functions.emplace(op->oid, same->second->oid);
+    }
+  }
+  return functions;
+}
+
 }  // namespace
 
 std::span<const BuiltinFunction> AllBuiltinFunctions() {
@@ -104,7 +125,9 @@ const BuiltinFunction* FindBuiltinFunction(uint32_t oid) {
 }
 
 const BuiltinFunction* FindCalledBuiltin(uint32_t oid) {
-  return FindBuiltinFunction(oid);
+  static const auto* const of_operators = new OperatorFunctions(ListOperatorFunctions());
+  const auto found = of_operators->find(oid);
+  return FindBuiltinFunction(found == of_operators->end() ? oid : found->second);
 }
 
 BuiltinObject BuiltinSchemaObject(DescriptorId schema) {

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "sql/binder/expr/user_operators.h"
-#include "sql/binder/routine/routine_access.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/expr/function.h"
 #include "sql/schema/routine/definitions.h"
@@ -100,10 +99,11 @@ SqlStatus SetOperatorFunction(const std::vector<ast::Option>& options, CatalogVi
                    FindImplementation(NameInOption(*option), DeclaredTypes(op->operands), view));
   op->function = found.function.name;
   op->result = {Type{found.result}};
-  if (found.all == nullptr) return {};
-  const Routine& function = *found.all->Find(found.function.oid);
-  op->result = {function.result, function.result_row_of};
-  return CheckMayExecute(view, view->scope().user, *found.all, function.oid);
+  if (found.all != nullptr) {
+    const Routine& function = *found.all->Find(found.function.oid);
+    op->result = {function.result, function.result_row_of};
+  }
+  return CheckMayExecuteSupport(found, view);
 }
 
 }  // namespace

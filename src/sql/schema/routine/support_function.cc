@@ -72,12 +72,22 @@ static SqlResult<SupportFunction> ChooseSupport(const ast::Names& name,
   return errors::UndefinedFunction(SignatureOf(absl::StrJoin(name, "."), shown));
 }
 
+SqlStatus CheckMayExecuteSupport(const SupportFunction& found, CatalogView* view) {
+  if (found.all != nullptr)
+    return CheckMayExecute(view, view->scope().user, *found.all, found.function.oid);
+  const std::string& stored = found.function.name.bytes();
+  const std::string name = stored.substr(stored.find('.') + 1);
+  for (const FunctionDef* const def : FindFunctions(name)) {
+    if (def->params == found.parameters)
+      return CheckMayExecuteBuiltin(BindContext(view), name, def->oid);
+  }
+  return {};
+}
+
 SqlResult<SupportFunction> FindSupport(const ast::Names& name, const std::vector<TypeId>& types,
                                        CatalogView* view) {
   ASSIGN_OR_RETURN(SupportFunction found, ChooseSupport(name, types, view));
-  if (found.all != nullptr) {
-    RETURN_IF_ERROR(CheckMayExecute(view, view->scope().user, *found.all, found.function.oid));
-  }
+  RETURN_IF_ERROR(CheckMayExecuteSupport(found, view));
   return found;
 }
 

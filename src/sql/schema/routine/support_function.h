@@ -19,6 +19,8 @@ struct SupportFunction {
 std::vector<TypeId> InputIds(const Routine& routine);
 // The scalar functions of that name, the built-in ones first.
 SqlResult<std::vector<SupportFunction>> FunctionsNamed(const ast::Names& name, CatalogView* view);
+// 42501 unless the user has EXECUTE on it.
+SqlStatus CheckMayExecuteSupport(const SupportFunction& found, CatalogView* view);
 // Prefers a function of exactly these types to a polymorphic one. 42883, 42501.
 SqlResult<SupportFunction> FindSupport(const ast::Names& name, const std::vector<TypeId>& types,
                                        CatalogView* view);

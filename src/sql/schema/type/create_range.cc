@@ -2,7 +2,6 @@
 #include <fmt/format.h>
 
 #include "base/utf8.h"
-#include "sql/binder/routine/routine_access.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/describe/system_objects.h"
 #include "sql/catalog/rows/index_method.h"
@@ -49,10 +48,9 @@ SqlResult<StoredSql> BindSubtypeDiff(const ast::Names& name, TypeId subtype, Cat
                         fmt::format("range subtype diff function {} must {}", name.back(), rule));
   };
   if (found.result != TypeId::kFloat8) return invalid("return type double precision");
-  if (found.all != nullptr) {
-    if (found.all->Find(found.function.oid)->volatility != 'i') return invalid("be immutable");
-    RETURN_IF_ERROR(CheckMayExecute(view, view->scope().user, *found.all, found.function.oid));
-  }
+  if (found.all != nullptr && found.all->Find(found.function.oid)->volatility != 'i')
+    return invalid("be immutable");
+  RETURN_IF_ERROR(CheckMayExecuteSupport(found, view));
   return found.function.name;
 }
 

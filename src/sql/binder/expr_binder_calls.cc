@@ -535,8 +535,11 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     if (IsConstant(*args[0])) context_.traits.needs_system_catalog = needed_catalog;
   }
   // format_type() can do without the catalog, but then knows only the built-in types.
-  if (call.function->needs_catalog || name == "format_type")
+  if (call.function->needs_catalog || name == "format_type") {
     context_.traits.needs_system_catalog = true;
+    const bool will_run = context_.will_run && !context_.mode.prints() && context_.names == nullptr;
+    if (will_run && context_.view != nullptr) context_.view->NoteCatalogCall();
+  }
   context_.traits.server_topics |= call.function->server_topics;
   RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));

@@ -212,6 +212,9 @@ class CatalogView final : public NameSource {
   SqlResult<ClusterFormat> Format();
   // The complete catalog, for constants such as 'a'::regclass; null and a need while not loaded.
   const CatalogSnapshot* Snapshot();
+  // Whether an expression that is to run reads EvalContext::catalog. DDL has no plan that says so.
+  bool has_catalog_call() const { return has_catalog_call_; }
+  void NoteCatalogCall() { has_catalog_call_ = true; }
 
   // The catalog at the time that `time` names, for AS OF SYSTEM TIME. Its needs count as needs of
   // this view. It adds no dependencies, since the past does not change.
@@ -321,6 +324,7 @@ class CatalogView final : public NameSource {
   std::set<DescriptorId> versioned_tables_;
   bool need_versions_ = false;
   bool need_snapshot_ = false;
+  bool has_catalog_call_ = false;
   RolesPtr roles_;
   bool roles_cached_ = false;
   bool need_roles_ = false;

@@ -290,6 +290,15 @@ Task<SqlStatus> BindNames(std::function<SqlStatus()> bind, SchemaContext* contex
   for (;;) {
     context->view->BeginAttempt();
     SqlStatus bound = bind();
+    EvalContext* const eval = context->eval;
+    const bool lacks_catalog = eval != nullptr && eval->catalog == nullptr;
+    if (lacks_catalog && context->view->has_catalog_call()) {
+      CO_ASSIGN_OR_RETURN(auto snapshot, co_await context->catalog->LoadSnapshot(
+                                             context->txn, Catalog::Dependence::kNone));
+      eval->catalog = context->host->KeepCatalog(std::move(snapshot));
+      // `bind` may have evaluated the call already, as that of a partition's bound.
+      if (!bound.has_value() && eval->catalog != nullptr) continue;
+    }
     if (bound.has_value() || !context->view->has_needs()) co_return bound;
     SqlStatus loaded = co_await context->catalog->Load(context->txn, context->view);
     CO_RETURN_IF_ERROR(loaded);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,8 +14,10 @@
 
 namespace steno::sql {
 
-struct IndexBuild;     // index/online_index.h
-struct SchemaContext;  // schema_change.h
+struct CatalogSnapshot;  // sql/catalog/catalog_view.h
+struct IndexBuild;       // index/online_index.h
+struct SchemaContext;    // schema_change.h
+class SystemCatalog;     // sql/expr/function_host.h
 
 class SchemaHost {
  public:
@@ -40,6 +43,8 @@ class SchemaHost {
   virtual void BeginCleanUp() = 0;
 
   // --- Rows ---
+  // Returns what functions ask about `snapshot`. It lives as long as this host.
+  virtual const SystemCatalog* KeepCatalog(std::shared_ptr<const CatalogSnapshot> snapshot) = 0;
   // From the table's statistics; 0 if there are none.
   virtual int64_t EstimateRows(TableKeyId table) = 0;
   // Makes sure that the session has so many hidden keys to give.

@@ -56,6 +56,9 @@ class HostWithoutSession final : public SchemaHost {
     co_return committed.has_value() ? SqlStatus() : FromKvError(committed.error());
   }
   void BeginCleanUp() override {}
+  const SystemCatalog* KeepCatalog(std::shared_ptr<const CatalogSnapshot>) override {
+    return nullptr;
+  }
   int64_t EstimateRows(TableKeyId) override { return 0; }
   Task<SqlStatus> ReserveRowIds(int64_t) override { co_return Unsupported("a hidden key"); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(

@@ -209,7 +209,7 @@ void PutSequence(SequenceDescriptor sequence, SchemaContext* context);
 void PutChanged(Relation relation, SchemaContext* context);
 // A table that is new, with its names and key spaces.
 void PutNewTable(TableDescriptor table, SchemaContext* context);
-// 42P07, 42710. Warns if pg_catalog hides the name. The name of a collation has its prefix.
+// 42P07, 42710. The name of a collation has its prefix.
 Task<SqlStatus> CheckNameIsFree(DescriptorId schema_id, std::string name, SchemaContext* context);
 // 42710 if an extension has a type of that name in the schema.
 Task<SqlStatus> CheckNoExtensionType(DescriptorId schema, std::string name, SchemaContext* context);

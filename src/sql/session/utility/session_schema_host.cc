@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "sql/deparse/view_texts.h"
 #include "sql/replication/subscriptions.h"
 #include "sql/schema/index/online_index.h"
 #include "sql/services/dropped_rows.h"
@@ -81,6 +82,15 @@ Task<SqlStatus> SessionSchemaHost::CommitBeside(kv::Txn* txn) {
 void SessionSchemaHost::BeginCleanUp() {
   cleans_up_ = true;
   InterruptibleStatement::HideInterrupt();
+}
+
+const SystemCatalog* SessionSchemaHost::KeepCatalog(
+    std::shared_ptr<const CatalogSnapshot> snapshot) {
+  if (catalog_.functions == nullptr) {
+    catalog_.snapshot = std::move(snapshot);
+    catalog_.functions = MakeSystemCatalog(catalog_.snapshot.get(), state_.host(), &MakeQueryTexts);
+  }
+  return catalog_.functions.get();
 }
 
 int64_t SessionSchemaHost::EstimateRows(TableKeyId table) {

@@ -2,12 +2,14 @@
 // background work. Thread-compatible.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "sql/schema/schema_host.h"
+#include "sql/session/state/lookups/loaded_catalog.h"
 #include "sql/session/utility/handlers.h"
 
 namespace steno::sql {
@@ -38,6 +40,7 @@ class SessionSchemaHost final : public SchemaHost {
   Task<SqlStatus> Pause(int64_t micros) override { return state_.Pause(micros); }
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
   void BeginCleanUp() override;
+  const SystemCatalog* KeepCatalog(std::shared_ptr<const CatalogSnapshot> snapshot) override;
   int64_t EstimateRows(TableKeyId table) override;
   Task<SqlStatus> ReserveRowIds(int64_t count) override { return state_.row_ids().Reserve(count); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(
@@ -64,6 +67,7 @@ class SessionSchemaHost final : public SchemaHost {
   const Statement statement_;
   TemporaryDb temporary_db_;
   std::optional<ProgressScope> progress_;
+  LoadedCatalog catalog_;
   std::vector<std::vector<std::string>> result_rows_;
   bool creates_temporary_ = false;
   bool cleans_up_ = false;

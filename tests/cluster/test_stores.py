@@ -179,6 +179,32 @@ class StoresTest(unittest.TestCase):
                 self.assertEqual("5", node.sql(query.format("")))
                 self.assertEqual("", node.sql("CHECK DATABASE"))
 
+    def test_an_index_follows_a_hidden_name_in_a_function(self) -> None:
+        self.unpack("format8.tar.xz")
+        self.node.environment["STENO_REGION"] = "eu"
+        self.start()
+        self.node.sql("""
+            CREATE FUNCTION to_bin(int) RETURNS text IMMUTABLE RETURN 'own';
+            CREATE DOMAIN money AS int;
+            CREATE FUNCTION called(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT to_bin($1)';
+            CREATE FUNCTION typed(int) RETURNS text IMMUTABLE LANGUAGE plpgsql
+              AS 'BEGIN RETURN $1::money; END';
+            CREATE TABLE keyed (n int, direct text GENERATED ALWAYS AS (to_bin(n)) STORED);
+            CREATE INDEX by_call ON keyed (called(n));
+            CREATE INDEX by_type ON keyed (typed(n));
+            INSERT INTO keyed VALUES (2)""")
+        query = "SET enable_seqscan = off; {} SELECT n FROM keyed WHERE {}"
+        self.assertEqual("2", self.node.sql(query.format("", "called(n) = 'own' AND typed(n) = '2'")))
+        steno(self.node, "cluster", "finalize")
+        condition = "called(n) = '10' AND typed(n) = '$2.00'"
+        self.assertEqual("2", self.node.sql(query.format("", condition)))
+        are_valid = "SELECT bool_and(indisvalid) FROM pg_index WHERE indrelid = 'keyed'::regclass"
+        c.wait_until(lambda: self.node.sql(are_valid) == "t", 60, "the indexes are repaired")
+        self.assertIn("by_call", self.node.sql(query.format("EXPLAIN", condition)))
+        self.assertEqual("2", self.node.sql(query.format("", condition)))
+        self.assertEqual("own", self.node.sql("INSERT INTO keyed VALUES (3) RETURNING direct"))
+        self.assertEqual("", self.node.sql("CHECK DATABASE"))
+
     def test_the_next_start_finishes_a_migration_that_was_killed(self) -> None:
         def has_migrated() -> bool:
             return "the catalog is migrated" in self.node.log_text()

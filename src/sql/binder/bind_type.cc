@@ -43,8 +43,15 @@ SqlResult<SchemaEntry> FindTypeNamed(const ast::TypeName& type, CatalogView* vie
     const TypeId built_in = FindBuiltInType(schema, name);
     return built_in == TypeId::kInvalid ? SchemaEntry() : EntryOfBuiltInType(built_in);
   }
-  return type.is_stored ? FindTypeOfStoredText(schema, name, view)
-                        : Resolver(view).Find(NameKind::kType, schema, name);
+  if (type.is_stored) return FindTypeOfStoredText(schema, name, view);
+  ASSIGN_OR_RETURN(SchemaEntry found, Resolver(view).Find(NameKind::kType, schema, name));
+  // Asking for the format costs another attempt, and both sets of rules agree on most names.
+  const TypeId built_in = FindBuiltInType(schema, name);
+  if (built_in == TypeId::kInvalid || (!IsAddedType(built_in) && !found.object.has_value()))
+    return found;
+  ASSIGN_OR_RETURN(const bool is_old, FollowsOldNames(view));
+  if (is_old) return FindTypeOfStoredText(schema, name, view);
+  return found;
 }
 
 // Returns kInvalid if there is no type of that name. Modifiers and array bounds are left out.

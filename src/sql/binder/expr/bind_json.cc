@@ -194,10 +194,12 @@ SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
                    RoutinesFitting(TextOfCall(e), e.args.size(), context_.view));
   for (const CallCandidate& one : fitting) {
     const DescriptorId owner = one.routine->owner;
+    ASSIGN_OR_RETURN(const bool is_old, FollowsOldNames(context_.view));
     ASSIGN_OR_RETURN(const bool replaces,
-                     e.is_stored ? HidesBuiltIn(one.all, owner, ClusterFormat::kBoundRoutines,
-                                                context_.view, one.routine->oid)
-                                 : MayReplaceBuiltIn(one.all, owner, context_.view));
+                     e.is_stored || is_old
+                         ? HidesBuiltIn(one.all, owner, ClusterFormat::kBoundRoutines,
+                                        context_.view, one.routine->oid)
+                         : MayReplaceBuiltIn(one.all, owner, context_.view));
     if (replaces) return false;
   }
   return true;

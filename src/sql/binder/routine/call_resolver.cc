@@ -13,6 +13,7 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/temporary.h"
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
@@ -228,6 +229,21 @@ CallCandidate CandidateOfCast(TypeId from, TypeId to, size_t catalog_rank) {
           .added_in = FormatThatAdded(to)};
 }
 
+// Removes a cast that only the name of its type stands for, if a user's type hides that name.
+// Returns whether it has.
+SqlResult<bool> DropHiddenCast(const std::string& name, CatalogView* view,
+                               std::vector<CallCandidate>* built_in) {
+  const auto has_no_function = [](const CallCandidate& one) {
+    return one.form == CallCandidate::Form::kCast &&
+           (one.rank == kLastRank || !one.extension.empty());
+  };
+  if (std::ranges::none_of(*built_in, has_no_function)) return false;
+  ASSIGN_OR_RETURN(const SchemaEntry type, Resolver(view).Find(NameKind::kType, "", name));
+  if (type.state != SchemaEntry::State::kStored || type.schema == kTemporarySchema) return false;
+  std::erase_if(*built_in, has_no_function);
+  return true;
+}
+
 }  // namespace
 
 std::vector<std::span<const TypeId>> ParameterListsOf(const std::vector<CallCandidate>& all) {
@@ -339,7 +355,15 @@ bool CallResolver::IsSettled() const {
 }
 
 SqlStatus CallResolver::FindRoutines() {
-  if (has_searched_ || IsSettled()) return {};
+  if (has_searched_) return {};
+  if (IsSettled()) {
+    const auto is_added = [](const CallCandidate& one) {
+      return one.added_in > ClusterFormat::kFirst;
+    };
+    if (!schema_.empty() || std::ranges::none_of(built_ins_, is_added)) return {};
+    ASSIGN_OR_RETURN(const bool is_old, FollowsOldNames(context_.view));
+    if (!is_old) return {};
+  }
   ASSIGN_OR_RETURN(NamedRoutines named, FindNamedRoutines(call_, args_.size(), context_.view));
   named_ = std::move(named.all);
   routines_ = std::move(named.fitting);
@@ -400,9 +424,19 @@ SqlStatus CallResolver::AddDistances() {
 SqlResult<std::optional<ChosenRoutine>> CallResolver::Choose() {
   std::optional<ChosenRoutine> none;
   RETURN_IF_ERROR(FindRoutines());
-  if (named_.empty()) return none;
-  if (call_.is_stored && schema_.empty())
-    RETURN_IF_ERROR(NarrowStoredCall(types_, &built_ins_, &routines_, context_.view));
+  const bool has_cast =
+      std::ranges::count(built_ins_, CallCandidate::Form::kCast, &CallCandidate::form) > 0;
+  if (named_.empty() && !(has_searched_ && has_cast)) return none;
+  if (schema_.empty() && !built_ins_.empty()) {
+    ASSIGN_OR_RETURN(const bool is_old, FollowsOldNames(context_.view));
+    if (is_old || call_.is_stored) {
+      RETURN_IF_ERROR(NarrowStoredCall(types_, &built_ins_, &routines_, context_.view));
+    } else {
+      ASSIGN_OR_RETURN(const bool is_hidden,
+                       DropHiddenCast(call_.name[0], context_.view, &built_ins_));
+      has_built_in_name_ = has_built_in_name_ && !is_hidden;
+    }
+  }
   std::vector<TypeId> types = types_;
   if (ResolveWithRows(&types, ParameterListsOf(routines_)).outcome == OverloadOutcome::kNone) {
     if (has_built_in_name_) return none;

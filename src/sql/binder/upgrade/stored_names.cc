@@ -15,6 +15,11 @@
 
 namespace steno::sql {
 
+SqlResult<bool> FollowsOldNames(CatalogView* view) {
+  ASSIGN_OR_RETURN(const ClusterFormat format, view->Format());
+  return format < ClusterFormat::kNinth;
+}
+
 SqlResult<bool> HidesBuiltIn(const Relation& object, DescriptorId owner, ClusterFormat added_in,
                              CatalogView* view, DescriptorId overload) {
   ASSIGN_OR_RETURN(const bool is_trusted, MayReplaceBuiltIn(object, owner, view));

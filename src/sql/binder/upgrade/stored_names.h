@@ -17,6 +17,10 @@
 
 namespace steno::sql {
 
+// Whether all SQL follows these rules, because the upgrade is not finalized. An index may call a
+// function whose body is a string, which must mean the same on every node.
+SqlResult<bool> FollowsOldNames(CatalogView* view);
+
 // Whether an object of `owner` takes precedence over a built-in one of its name that `added_in`
 // added. For functions, `overload` is the OID of the one that is meant.
 SqlResult<bool> HidesBuiltIn(const Relation& object, DescriptorId owner, ClusterFormat added_in,

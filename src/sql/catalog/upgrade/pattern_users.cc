@@ -11,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/upgrade/hidden_names.h"
 #include "sql/expr/functions/pattern_calls.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_walk.h"
@@ -184,8 +185,8 @@ class PatternProblemFinder {
         schema == catalog_.schemas.end() ? kDefaultDatabaseId : schema->database_id;
     const auto database = std::ranges::find(catalog_.databases, id, &DatabaseDescriptor::id);
     problems_.push_back(
-        {fmt::format("{} of {} in database {} has a regular expression whose results may differ "
-                     "from those of release 0.5",
+        {fmt::format("{} of {} in database {} may have other results than in release 0.5, "
+                     "because of a regular expression or a name that is also built in",
                      subject, FullName(schema_id, owner),
                      database == catalog_.databases.end() ? kDefaultDatabase : database->name),
          std::move(remedy)});
@@ -246,11 +247,14 @@ PatternUsers::PatternUsers(const std::vector<Relation>& all) {
     if (change > known) changed.push_back(relation);
     known = std::max(known, change);
   };
+  const HiddenNames hidden(all);
   for (const Relation& relation : all) {
     if (AsRoutine(relation) == nullptr && AsDefinition(relation) == nullptr) continue;
     PatternUses uses;
     VisitReferences(relation, &uses);
     raise(&relation, std::max(uses.own, ChangeOfSource(uses.sources)));
+    // As when a function is replaced, stored values and tested rows stay. Only keys must be exact.
+    if (hidden.AreIn(relation, uses.sources)) raise(&relation, PatternChange::kRareCharacters);
     callers.emplace_back(&relation, std::move(uses));
   }
   while (!changed.empty()) {

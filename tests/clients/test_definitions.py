@@ -43,7 +43,6 @@ class DefinitionsTest(Psycopg3Test):
                 "CREATE TEMP SEQUENCE s; CREATE TABLE c (a int DEFAULT nextval('s')); TRUNCATE c":
                 "table c depends on a temporary object",
                 "CREATE TEMP TABLE c (); CREATE TABLE p ()": None,
-                collated + "DROP COLLATION k": '"d" still uses a dropped collation',
                 collated + "CREATE COLLATION l FROM k; DROP COLLATION k": None,
         }.items():
             with self.subTest(script), self.conn.transaction(force_rollback=True):

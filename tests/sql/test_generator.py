@@ -222,10 +222,11 @@ class RunnerTest(unittest.TestCase):
         return failure.fault if failure else ""
 
     def test_an_excused_error_does_not_cover_earlier_rows(self):
-        script = ["CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW", "TABLE t; INSERT INTO t VALUES (-9)"]
+        script = ["TABLE t; INSERT INTO t SELECT -9 WHERE false"]
         failed = Answer(rows("1").results, "23514", "value for domain bounded")
         for value, fault in (("1", ""), ("2", "rows")):
-            self.assertEqual(fault, self.fault(script, [rows(), rows(value), rows()], [rows(), failed]))
+            ours = Answer(rows(value).results + [Result([], [], "INSERT 0 0")])
+            self.assertEqual(fault, self.fault(script, [ours, rows()], [failed]))
 
     def test_a_seed_that_is_cut_short_is_checked(self):
         for check, fault in ((rows(), ""), (rows("public.t"), "rows")):

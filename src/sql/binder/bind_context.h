@@ -27,7 +27,7 @@ class VariableNames;  // variables.h
 
 struct RowField {
   std::string name;
-  Type type;
+  DeclaredType type;
 };
 
 class ExprBinder;  // expr_binder.h
@@ -106,6 +106,8 @@ struct BindContext {
   std::map<ColumnId, std::vector<RowField>> row_shapes;
   // What functions that users made give, by their OIDs, as far as they are called.
   std::map<uint32_t, RoutineResult> routine_results;
+  // The checks of each domain and base type that values were coerced to: see domain.cc.
+  std::map<std::pair<DescriptorId, TypeId>, ExprPtr> domain_checks;
   StarNames star_names;
   VariableNames* variables = nullptr;  // null: there are none
   bool calls_procedure = false;        // the next call that is bound is CALL's

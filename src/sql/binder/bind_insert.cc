@@ -8,11 +8,15 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/domain.h"
+#include "sql/binder/expr/known_row.h"
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
+#include "sql/expr/collate.h"
 
 namespace steno::sql {
 namespace {
@@ -237,6 +241,9 @@ class InsertBinder {
       if (row[i] != nullptr) continue;
       ASSIGN_OR_RETURN(row[i], target_.DefaultFor(static_cast<int>(i), context_.view));
       context_.traits.Add(LookupsOf(*row[i]));
+    }
+    for (size_t i = 0; i < row.size(); ++i) {
+      ASSIGN_OR_RETURN(row[i], CoerceToColumn(context_, row[i], table_->columns[i]));
     }
     return row;
   }
@@ -569,6 +576,9 @@ class InsertBinder {
     ExprPtr of_first;  // what the first index requires of the parameters; null: nothing
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
+      ASSIGN_OR_RETURN(const bool collates,
+                       HasCollationsOf(*statement_.on_conflict, *table_, index, context_.view));
+      if (!collates) continue;
       ExprList values;
       ASSIGN_OR_RETURN(const bool matches,
                        Arbitrates(index, wanted, expressions, conditions, &values));
@@ -616,16 +626,6 @@ class InsertBinder {
     return ComputationOf(column, table, context_.view);
   }
 
-  // Only some stored whole rows have the names of their columns: see whole_rows.h.
-  static ExprPtr WithoutFieldNames(const ExprPtr& e) {
-    return Rewrite(e, [](const ExprPtr& node) -> ExprPtr {
-      if (node->kind != ExprKind::kRow) return nullptr;
-      auto row = std::make_shared<Expr>(*node);
-      row->value = Datum::Null();
-      return row;
-    });
-  }
-
   // Whether the index is over just these columns and expressions, and has all rows for which the
   // conditions hold. `values` gets what that requires of their parameters.
   SqlResult<bool> Arbitrates(const IndexDescriptor& index, const std::set<uint32_t>& wanted,
@@ -645,6 +645,10 @@ class InsertBinder {
         continue;
       }
       ASSIGN_OR_RETURN(computed.emplace_back(), ComputationOf(column, *table_, context_.view));
+    }
+    // A target without COLLATE means an index with any collation.
+    for (ExprPtr& e : computed) {
+      if (IsCollate(*e) && !in(expressions, *e)) e = e->args[0];
     }
     MoveBareColumns(&computed, &plain);
     const bool same =

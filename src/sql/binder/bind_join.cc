@@ -5,6 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/combine.h"
 #include "sql/binder/expr/branch_guard.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/query_binder.h"
@@ -372,7 +373,9 @@ SqlStatus QueryBinder::BindUsing(const ast::Join& join, const std::vector<std::s
     const bool second = join.type == ast::Join::Type::kRight || (inner && types[0].id != type.id);
     ColumnId id = sides[second ? 1 : 0];
     const bool own = join.type != ast::Join::Type::kFull && types[second ? 1 : 0].id == type.id;
-    if (!own) id = context_.columns.Add({.name = name, .table = {}, .type = type});
+    const DeclaredType both = MergeDeclared(type, context_.columns.Get(sides[0]).declared(),
+                                            context_.columns.Get(sides[1]).declared());
+    if (!own) id = context_.columns.Add(ColumnOfType(name, both));
     merged->push_back({type, id, sides[0], sides[1]});
   }
   *condition = MakeAnd(std::move(equalities));

@@ -10,13 +10,13 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/grouping.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/project_sets.h"
 #include "sql/binder/query/cursor_keys.h"
 #include "sql/binder/query/distinct_on.h"
 #include "sql/binder/query/grouping_sets.h"
-#include "sql/binder/query/item_domain.h"
 #include "sql/binder/query/same_item.h"
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/query/skipped_rows.h"
@@ -62,6 +62,7 @@ class SelectBinder {
     RETURN_IF_ERROR(BindLocking());
     if (options_.row_keys && CombiningClause(select_, pending_) == nullptr)
       AddRowKeys(context_, from_, locks_, &items_, &names_);
+    for (const ExprPtr& item : items_) item_types_.push_back(DeclaredTypeOf(*item));
     RETURN_IF_ERROR(Group());
     RETURN_IF_ERROR(AddWindows());
     RETURN_IF_ERROR(AddSets());
@@ -521,15 +522,28 @@ class SelectBinder {
     return queries_.Attach(&pending_, &plan_, all);
   }
 
+  ColumnId AddComputedColumn(const Expr& e, const std::string& name, DeclaredType type) {
+    type.base = e.type;
+    const ColumnId id = context_.columns.Add(ColumnOfType(name, type));
+    KeepRowShape(&context_, e, id);
+    return id;
+  }
+
   // The select list, then what ORDER BY, DISTINCT ON and FOR need beyond it.
   SqlStatus AddProjection() {
     RETURN_IF_ERROR(AttachForProjection());
     const std::set<ColumnId> available(plan_->columns.begin(), plan_->columns.end());
     auto project = std::make_unique<LogicalProject>();
     const auto add = [&](const ExprPtr& e, const std::string& name,
-                         const ast::Expr* written = nullptr) {
-      const bool passes = IsUnchangedColumn(context_, written, *e) && available.contains(e->index);
-      const ColumnId id = passes ? e->index : AddItemColumn(&context_, written, *e, name);
+                         const DeclaredType* type = nullptr) {
+      const auto is_declared = [type](const ColumnInfo& column) {
+        return type == nullptr ||
+               (column.domain == type->domain && column.collation == type->collation);
+      };
+      const bool passes = e->kind == ExprKind::kColumn && available.contains(e->index) &&
+                          is_declared(context_.columns.Get(e->index));
+      const ColumnId id =
+          passes ? e->index : AddComputedColumn(*e, name, type == nullptr ? DeclaredType() : *type);
       project->columns.push_back(id);
       project->exprs.push_back(e);
       return id;
@@ -538,11 +552,11 @@ class SelectBinder {
     for (const PendingSet& set : postponed_sets_) CollectColumns(*set.call, &needed_later);
     for (size_t i = 0; i < items_.size(); ++i) {
       if (!IsPostponed(i)) {
-        output_.push_back(add(items_[i], names_[i], written_items_[i]));
+        output_.push_back(add(items_[i], names_[i], &item_types_[i]));
         continue;
       }
       CollectColumns(*items_[i], &needed_later);
-      output_.push_back(AddItemColumn(&context_, written_items_[i], *items_[i], names_[i]));
+      output_.push_back(AddComputedColumn(*items_[i], names_[i], item_types_[i]));
     }
     // A key of DISTINCT ON that ORDER BY has too is one column.
     std::vector<std::pair<ExprPtr, ColumnId>> made;
@@ -654,6 +668,7 @@ class SelectBinder {
   Pending pending_;
   LogicalPtr plan_;
   ExprList items_;
+  std::vector<DeclaredType> item_types_;              // before grouping replaces them by equal keys
   std::map<size_t, const ast::Expr*> written_items_;  // by position; not those of `*`
   std::set<size_t> system_items_;  // the positions of those that read a system column
   std::vector<std::string> names_;

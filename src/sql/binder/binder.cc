@@ -10,6 +10,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/expr/search_objects.h"
+#include "sql/binder/expr/user_casts.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query/xmin_order.h"
 #include "sql/binder/query_binder.h"
@@ -99,7 +100,10 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   LogicalStatement out;
   for (size_t i = 0; i < names.size(); ++i) {
     const ColumnInfo& info = context.columns.Get(root->columns[i]);
-    out.output.push_back({names[i], info.type, info.table_id, info.column_number, info.domain});
+    out.output.push_back(
+        {names[i], info.type, info.table_id, info.column_number, info.domain, info.collation});
+    if (info.type.id == TypeId::kRecord && root->kind == LogicalKind::kProject)
+      out.output.back().row_type = DeclaredTypeIdOf(*As<LogicalProject>(*root).exprs[i]);
   }
   out.reads = TakeNamedReads(&context);
   out.root = std::move(root);

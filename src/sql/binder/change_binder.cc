@@ -7,12 +7,12 @@
 #include "sql/binder/change/partitions.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
-#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -54,7 +54,7 @@ std::pair<ColumnId, bool> IdOfShown(BindContext* context, const ViewTarget& view
                                     const ViewTarget::Column& column,
                                     const std::vector<ColumnId>& row, const std::string& alias) {
   if (column.ordinal < 0) {
-    return {context->columns.Add({.name = column.name, .table = alias, .type = column.value->type}),
+    return {context->columns.Add(ColumnOfType(column.name, DeclaredTypeOf(*column.value), alias)),
             true};
   }
   const ColumnId id = row[static_cast<size_t>(column.ordinal)];
@@ -437,12 +437,11 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
   Pending pending;
   ExprBinder binder(context, &scope, queries, &pending, {.construct = "RETURNING"});
   const auto add = [&](ExprPtr e, const std::string& name) {
-    ColumnInfo info{.name = name, .table = {}, .type = e->type};
+    ColumnInfo info = ColumnOfType(name, DeclaredTypeOf(*e));
     if (e->kind == ExprKind::kColumn) {
       const ColumnInfo& source = context->columns.Get(e->index);
       info.table_id = source.table_id;
       info.column_number = source.column_number;
-      info.domain = source.domain;
       info.tablespace = source.tablespace;
     }
     node->columns.push_back(context->columns.Add(std::move(info)));
@@ -530,50 +529,6 @@ SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange
 
 namespace {
 
-// Without the bounds of a partition.
-SqlResult<RowRules> OwnRulesOf(const TableDescriptor& table, CatalogView* view) {
-  if (table.tree != nullptr) {
-    RowRules rules;
-    for (const PartitionTree::Leaf& leaf : table.tree->leaves()) {
-      ASSIGN_OR_RETURN(rules.leaves.emplace_back(), OwnRulesOf(*leaf.table, view));
-    }
-    return rules;
-  }
-  // New rows pass new arguments to the functions of indexes, so the owner must still have EXECUTE.
-  ASSIGN_OR_RETURN(RowRules rules, IndexRulesOf(table, view, /*sponsor=*/table.owner));
-  RETURN_IF_ERROR(AddDomainChecks(table, view, &rules.checks));
-  for (size_t i = 0; i < table.columns.size(); ++i) {
-    if (!table.columns[i].computed || table.columns[i].only_in_indexes()) continue;
-    ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view));
-    rules.computed.push_back({static_cast<int>(i), std::move(value)});
-  }
-  for (const ConstraintDescriptor& constraint : table.constraints) {
-    if (constraint.kind != ConstraintDescriptor::Kind::kCheck) continue;
-    ASSIGN_OR_RETURN(ExprPtr predicate, CheckOf(constraint, table, view));
-    rules.checks.push_back({constraint.name, std::move(predicate)});
-  }
-  return rules;
-}
-
-}  // namespace
-
-SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view) {
-  RETURN_IF_ERROR(CheckCurrentKeys(table, /*writes=*/true));
-  ASSIGN_OR_RETURN(RowRules rules, OwnRulesOf(table, view));
-  ASSIGN_OR_RETURN(rules.bounds, PartitionChecksOf(table, view));
-  return rules;
-}
-
-SqlResult<RowRules> RulesOf(const ChangeTarget& target, CatalogView* view) {
-  ASSIGN_OR_RETURN(RowRules rules, RulesOf(*target.instance.table, view));
-  if (target.view.has_value()) {
-    for (CheckConstraint& check : target.view->checks()) rules.checks.push_back(std::move(check));
-  }
-  return rules;
-}
-
-namespace {
-
 // (a, b) = (SELECT ..)
 SqlResult<ExprList> BindValuesOf(ExprBinder* binder, const ast::Assignment& assignment) {
   const auto& query = ast::As<ast::SubqueryExpr>(*assignment.value);
@@ -599,6 +554,17 @@ SqlResult<ExprPtr> BindAssigned(BindContext* context, ExprBinder* binder, const 
   }
   if (whole != nullptr) return binder->AssignPart(std::move(whole), target, std::move(bound));
   return AssignmentCast(*context, std::move(bound), column.name, column.type);
+}
+
+// Comes last, because a domain is checked after all parts of a column have been assigned.
+SqlResult<std::vector<LogicalAssignment>> CoerceAssigned(BindContext* context,
+                                                         const TableDescriptor& table,
+                                                         std::vector<LogicalAssignment> all) {
+  for (LogicalAssignment& one : all) {
+    const ColumnDescriptor& column = table.columns[static_cast<size_t>(one.ordinal)];
+    ASSIGN_OR_RETURN(one.value, CoerceToColumn(*context, one.value, column));
+  }
+  return all;
 }
 
 // The column that SET names, as it is.
@@ -691,7 +657,7 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       out.push_back({ordinal, std::move(bound)});
     }
   }
-  return out;
+  return CoerceAssigned(context, table, std::move(out));
 }
 
 }  // namespace steno::sql

@@ -139,9 +139,13 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
 SqlStatus PlaceReturning(BindContext* context, QueryBinder* queries, BoundChange* change);
 
 // The computed columns and check constraints of the table, over ordinals. `view` knows the domains
-// of its columns, and the functions that are called.
+// of its columns, and the functions that are called. For rows that no coercion has made, so they
+// include the checks of all domains.
 SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view);
-// With those of the view that it is written through.
+// The same, if only the columns of these names get such values.
+SqlResult<RowRules> RulesOf(const TableDescriptor& table, const std::set<std::string>& uncoerced,
+                            CatalogView* view);
+// For rows from BindAssignments or an INSERT, with the rules of the view that they go through.
 SqlResult<RowRules> RulesOf(const ChangeTarget& target, CatalogView* view);
 // Only what indexes are about: all that a row needs to be found in them.
 SqlResult<RowRules> IndexRulesOf(const TableDescriptor& table, CatalogView* view,

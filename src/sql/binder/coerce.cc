@@ -5,7 +5,10 @@
 #include <utility>
 #include <vector>
 
+#include "sql/binder/expr/declared_types.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/object_names.h"
+#include "sql/binder/expr/row_type.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/stored/field_search.h"
@@ -196,10 +199,8 @@ ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
   return parameter;
 }
 
-}  // namespace
-
-SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastContext cast_context,
-                             bool implicit) {
+SqlResult<ExprPtr> ConvertToBase(BindContext& context, ExprPtr e, Type target,
+                                 CastContext cast_context, bool implicit) {
   if (context.field_search != nullptr)
     RETURN_IF_ERROR(context.field_search->CheckCast(*e, target.id, context.view));
   if (e->kind == ExprKind::kRow) {
@@ -237,12 +238,25 @@ SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastC
   ASSIGN_OR_RETURN(ExprPtr by_user, ApplyUserCast(context, e, target, cast_context));
   if (by_user != nullptr) return by_user;
   const std::optional<Cast> cast = FindCast(e->type.id, target.id);
-  // A table's row converts to any composite type. PostgreSQL allows only a partition's parent, but
-  // stored views rely on the others.
-  const bool like_record = IsOwnType(target.id) && IsOwnType(e->type.id) &&
-                           RelationOfRowType(static_cast<uint32_t>(e->type.id)) != 0;
-  if (!cast.has_value() || (cast->context > cast_context && !like_record)) return ExprPtr();
+  if (!cast.has_value()) return ExprPtr();
+  bool is_allowed = cast->context <= cast_context;
+  const DescriptorId relation = RelationOfRowType(static_cast<uint32_t>(e->type.id));
+  if (IsOwnType(target.id) && IsOwnType(e->type.id) && relation != 0) {
+    ASSIGN_OR_RETURN(is_allowed, RowConvertsTo(context, relation, target.id));
+  }
+  if (!is_allowed) return ExprPtr();
   return MakeCast(context, std::move(e), *cast, target, cast_context, implicit);
+}
+
+}  // namespace
+
+SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastContext cast_context,
+                             bool implicit) {
+  const bool makes_fields = IsOwnType(target.id) && DeclaredTypeIdOf(*e) != target.id;
+  ASSIGN_OR_RETURN(ExprPtr out,
+                   ConvertToBase(context, std::move(e), target, cast_context, implicit));
+  if (out == nullptr || !makes_fields) return out;
+  return CheckedFields(context, std::move(out));
 }
 
 SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, int position) {
@@ -253,7 +267,7 @@ SqlResult<ExprPtr> ExplicitCast(BindContext& context, ExprPtr e, Type target, in
   ASSIGN_OR_RETURN(ExprPtr out,
                    TryCoerce(context, std::move(e), target, CastContext::kExplicit, false));
   if (out == nullptr) return errors::CannotCast(from, target).At(position);
-  return out;
+  return WithDomain(std::move(out), 0);
 }
 
 SqlResult<ExprPtr> AssignmentCast(BindContext& context, ExprPtr e, const std::string& column,
@@ -300,11 +314,13 @@ SqlResult<ExprPtr> CoerceToInt8(BindContext& context, ExprPtr e, std::string_vie
   return CoerceFor(context, std::move(e), construct, Type{TypeId::kInt8}, CastContext::kAssignment);
 }
 
-SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_view construct) {
+SqlResult<DeclaredType> UnifyTypes(BindContext& context, ExprList* exprs,
+                                   std::string_view construct) {
+  DeclaredType declared{.domain = CommonDomain(*exprs)};
   std::vector<Type> types;
   for (const ExprPtr& e : *exprs) types.push_back(e->type);
   SqlResult<Type> found = WithUserCasts(context, [&] { return CommonType(types, construct); });
-  if (!found.has_value() && IsNeedsLoading(found.error())) return found;
+  if (!found.has_value() && IsNeedsLoading(found.error())) return found.error();
   for (size_t n = 1; !found.has_value() && n <= types.size(); ++n) {
     // The error is where the first one stands that does not go with those before it.
     SqlResult<Type> some = CommonType(std::span(types).first(n), construct);
@@ -324,8 +340,10 @@ SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_vi
       return errors::TypesNotMatched(construct, from, common).At(position);
     }
     e = std::move(out);
+    if (declared.collation == 0) declared.collation = DeclaredTypeOf(*e).collation;
   }
-  return common;
+  declared.base = common;
+  return declared;
 }
 
 LookupNeeds LookupsOf(const Expr& e) {

@@ -15,7 +15,8 @@
 namespace steno::sql {
 
 // `e` as a value of `target`; null where `context` has no such coercion. Errors of reading a
-// literal carry its position.
+// literal carry its position. It checks the domains of the fields of a composite target; for a
+// target that is a domain itself, CoerceToDomain (expr/domain.h) follows.
 SqlResult<ExprPtr> TryCoerce(BindContext& context, ExprPtr e, Type target, CastContext cast_context,
                              bool implicit);
 
@@ -33,8 +34,10 @@ SqlResult<ExprPtr> CoerceArgument(BindContext& context, ExprPtr e, TypeId target
 SqlResult<ExprPtr> CoerceToBool(BindContext& context, ExprPtr e, std::string_view construct);
 SqlResult<ExprPtr> CoerceToInt8(BindContext& context, ExprPtr e, std::string_view construct);
 
-// Brings all to the type they share. `construct` as in CommonType.
-SqlResult<Type> UnifyTypes(BindContext& context, ExprList* exprs, std::string_view construct);
+// Brings all to the type they share, which has a domain if all have it. `construct` as in
+// CommonType.
+SqlResult<DeclaredType> UnifyTypes(BindContext& context, ExprList* exprs,
+                                   std::string_view construct);
 
 // Returns what the session must load before it evaluates `e`, which was bound in another context.
 LookupNeeds LookupsOf(const Expr& e);

@@ -8,6 +8,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/bind_json.h"
 #include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/row_type.h"
 #include "sql/binder/expr/user_casts.h"
@@ -344,7 +345,8 @@ SqlResult<ExprPtr> ExprBinder::BindParameter(const ast::Parameter& e) {
   if (context_.parameters.types.size() <= index) context_.parameters.types.resize(index + 1);
   Type type = context_.parameters.types[index];
   if (type.id == TypeId::kInvalid) type = Type{TypeId::kUnknown};
-  return At(MakeParameter(e.number - 1, type), e.position);
+  // Reading a composite value checks no domains.
+  return CheckedFields(context_, At(MakeParameter(e.number - 1, type), e.position));
 }
 
 SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
@@ -375,8 +377,7 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
        ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
-    if (context_.log != nullptr) return array;
-    if (domain == nullptr) return CheckedFields(context_, std::move(array));
+    if (context_.log != nullptr || domain == nullptr) return array;
     return CastToDomain(context_, array, *domain);
   }
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
@@ -390,6 +391,10 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
     return ExplicitCast(context_, std::move(text), type, e.position);
   }
   ASSIGN_OR_RETURN(ExprPtr operand, Bind(*e.operand));
+  const bool only_runs =
+      !context_.mode.prints() && context_.names == nullptr && context_.log == nullptr;
+  if (only_runs && domain != nullptr && operand->domain == domain->id)
+    return CoerceToDomain(context_, std::move(operand), {type, domain->id});
   ASSIGN_OR_RETURN(ExprPtr value,
                    ApplyUserCast(context_, operand, type, CastContext::kExplicit, &e));
   if (value == nullptr) {
@@ -402,11 +407,9 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   } else if (context_.names != nullptr && domain == nullptr) {
     RETURN_IF_ERROR(LogObjectLiteral(context_, *value));
   }
-  if (context_.log != nullptr) {
-    return domain == nullptr ? value : context_.log->NoteDomain(e, domain->id, value);
-  }
-  return domain == nullptr ? CheckedFields(context_, std::move(value))
-                           : CastToDomain(context_, value, *domain);
+  if (domain == nullptr) return WithDomain(std::move(value), 0);
+  if (context_.log != nullptr) return context_.log->NoteDomain(e, domain->id, value);
+  return CastToDomain(context_, value, *domain);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindBoolExpr(const ast::BoolExpr& e) {
@@ -474,7 +477,7 @@ SqlResult<ExprPtr> ExprBinder::BindCase(const ast::CaseExpr& e) {
   if (e.operand != nullptr) {
     ASSIGN_OR_RETURN(operand, BindTyped(*e.operand));
     // The tests see only the operand's type, which is record for a variable of a composite type.
-    if (const TypeId declared = DeclaredTypeOf(*operand);
+    if (const TypeId declared = DeclaredTypeIdOf(*operand);
         operand->type.id == TypeId::kRecord && IsComposite(declared)) {
       ASSIGN_OR_RETURN(const bool is_own,
                        UserOperator(&context_, this, "=", e.position).Find({operand, operand}));
@@ -509,7 +512,7 @@ SqlResult<ExprPtr> ExprBinder::BindCase(const ast::CaseExpr& e) {
   } else {
     results[0] = MakeNull(Type{TypeId::kUnknown});
   }
-  ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &results, "CASE"));
+  ASSIGN_OR_RETURN(const DeclaredType type, UnifyTypes(context_, &results, "CASE"));
   ExprList args;
   const bool tests = operand != nullptr;
   if (tests) args.push_back(std::move(operand));
@@ -518,7 +521,8 @@ SqlResult<ExprPtr> ExprBinder::BindCase(const ast::CaseExpr& e) {
     args.push_back(std::move(results[i + 1]));
   }
   args.push_back(std::move(results[0]));
-  auto out = NewNode(ExprKind::kCase, type, std::move(args), e.position);
+  auto out = NewNode(ExprKind::kCase, type.base, std::move(args), e.position);
+  out->domain = type.domain;
   out->flag = tests;
   return ExprPtr(std::move(out));
 }
@@ -559,13 +563,15 @@ SqlResult<ExprPtr> ExprBinder::BindConditional(const ast::ConditionalExpr& e) {
     out->type = IsComposite(declared.id) ? declared : out->args[0]->type;
     return ExprPtr(std::move(out));
   }
-  ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &args, construct));
+  ASSIGN_OR_RETURN(const DeclaredType type, UnifyTypes(context_, &args, construct));
   const ExprKind kind = e.op == Op::kCoalesce ? ExprKind::kCoalesce : ExprKind::kMinMax;
-  if (kind == ExprKind::kMinMax && !IsComparable(type.id)) {
-    return errors::Make(sqlstate::kUndefinedFunction,
-                        "could not identify a comparison function for type " + FormatType(type));
+  if (kind == ExprKind::kMinMax && !IsComparable(type.base.id)) {
+    return errors::Make(
+        sqlstate::kUndefinedFunction,
+        "could not identify a comparison function for type " + FormatType(type.base));
   }
-  auto out = NewNode(kind, type, std::move(args), e.position);
+  auto out = NewNode(kind, type.base, std::move(args), e.position);
+  out->domain = type.domain;
   out->flag = e.op == Op::kGreatest;
   return ExprPtr(std::move(out));
 }
@@ -647,14 +653,17 @@ SqlResult<ExprPtr> ExprBinder::BindArray(const ast::ArrayExpr& e, Type wanted) {
         .At(e.position);
   }
   ASSIGN_OR_RETURN(ExprList elements, BindElements(e, wanted));
-  ASSIGN_OR_RETURN(const Type element, UnifyTypes(context_, &elements, "ARRAY"));
+  ASSIGN_OR_RETURN(const DeclaredType common, UnifyTypes(context_, &elements, "ARRAY"));
+  const Type element = common.base;
   const TypeId array = IsTrueArray(element.id) ? element.id : ArrayOf(element.id);
   if (array == TypeId::kInvalid) {
     return errors::Make(sqlstate::kUndefinedObject,
                         "could not find array type for data type " + FormatType(element))
         .At(e.position);
   }
-  return ExprPtr(NewNode(ExprKind::kArray, Type{array}, std::move(elements), e.position));
+  auto out = NewNode(ExprKind::kArray, Type{array}, std::move(elements), e.position);
+  out->domain = IsDomainArray(common.domain) ? common.domain : ArrayDomain(common);
+  return ExprPtr(std::move(out));
 }
 
 }  // namespace steno::sql

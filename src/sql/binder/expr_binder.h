@@ -237,7 +237,7 @@ class ExprBinder {
                                     int position);
 
   SqlResult<ExprPtr> BindCall(const ast::FunctionCall& e);
-  ExprPtr DomainOf(ExprPtr type_of, const ast::Expr& written) const;
+  ExprPtr WithDeclaredType(ExprPtr type_of) const;
   SqlError NoneInSchema(const ast::FunctionCall& e);
   SqlResult<ExprPtr> BindAggregate(const ast::FunctionCall& e, const std::string& name);
   SqlResult<ExprPtr> BindGrouping(const ast::FunctionCall& e);

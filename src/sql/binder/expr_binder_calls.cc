@@ -5,7 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr/collations.h"
-#include "sql/binder/expr/declared_collation.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
@@ -181,6 +181,16 @@ bool IsUntyped(const ast::Expr& e) {
   if (e.kind != ast::ExprKind::kLiteral) return false;
   const ast::Literal::Type type = ast::As<ast::Literal>(e).type;
   return type == ast::Literal::Type::kString || type == ast::Literal::Type::kNull;
+}
+
+// The kernel of pg_collation_for() sees only a COLLATE and the rules, which collations can share.
+ExprPtr WithNamedCollation(ExprPtr call) {
+  const ExprPtr& value = call->args[0];
+  const ExprCollation collation = CollationOfExpr(*value);
+  if (collation.strength != ExprCollation::Strength::kImplicit) return call;
+  auto named = std::make_shared<Expr>(*call);
+  named->args[0] = MakeCollate(value, collation.oid, CollationOf(value->type.id), value->position);
+  return named;
 }
 
 // Programs do without such a function after 42501, which PostgreSQL would give to this role.
@@ -370,8 +380,8 @@ SqlResult<ExprPtr> ExprBinder::BindAggregate(const ast::FunctionCall& e, const s
   }
   Pending& waiting = *home->pending_;
   if (const auto* known = FindCall(waiting, call)) return AggregateValue(known->column, fold);
-  pending.column =
-      context_.columns.Add({.name = TextOf(name, call, e.star), .table = {}, .type = call.type});
+  pending.column = context_.columns.Add(
+      ColumnOfType(TextOf(name, call, e.star), DeclaredTypeOfCall(context_, name, call)));
   waiting.subqueries.merge(nested.subqueries);
   return AggregateValue(waiting.aggregates.emplace_back(std::move(pending)).column, fold);
 }
@@ -496,17 +506,20 @@ SqlResult<ExprPtr> ExprBinder::BindBuiltInCall(const ast::FunctionCall& e, const
                       CastsByFunction(*cast);
     return call ? CastCalled(name, *cast) : cast;
   }
+  if (name == "lower" || name == "upper" || name == "initcap" || name == "casefold")
+    RETURN_IF_ERROR(ApplyDeclaredRules(context_, &e, &args));
   ASSIGN_OR_RETURN(ExprList placed, PlaceNamed(e, name, args));
   ASSIGN_OR_RETURN(ExprPtr call, MakeCall(name, std::move(placed), e.position));
   // EXTRACT(year FROM d) and its like come from the parser under their full names.
   const bool has_syntax = e.name.size() == 2 && e.name[0] != kBuiltInSchema && !e.args.empty();
   if (has_syntax) call = InSqlSyntax(std::move(call));
-  if (name == "pg_collation_for") return WithDeclaredCollation(context_, std::move(call));
+  if (name == "pg_collation_for" && !context_.mode.prints() && context_.log == nullptr)
+    return IsUntyped(*e.args[0].value) ? MakeNull(call->type) : WithNamedCollation(std::move(call));
   if (name != "pg_typeof" || e.args.size() != 1) return call;
   if (IsUntyped(*e.args[0].value)) {
     return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));
   }
-  return DomainOf(std::move(call), *e.args[0].value);
+  return WithDeclaredType(std::move(call));
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, int position) {
@@ -524,6 +537,8 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
     RETURN_IF_ERROR(CheckNewSyntax(context_.view, call.function->added_in, "function " + name));
   }
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(args));
+  const DescriptorId domain =
+      DomainOfBuiltInCall(context_, name, call.function->params, call.function->result, args);
   const bool needed_catalog = context_.traits.needs_system_catalog;
   for (size_t i = 0; i < args.size(); ++i) {
     ASSIGN_OR_RETURN(args[i], call.params[i] == TypeId::kAny
@@ -545,7 +560,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
   RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &args));
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
-  ASSIGN_OR_RETURN(out, WithSearchRules(context_, std::move(out)));
+  ASSIGN_OR_RETURN(out, WithSearchRules(context_, WithDomain(std::move(out), domain)));
   if (call.function->set_kernel == nullptr) return out;
   if (!options_.in_from) RETURN_IF_ERROR(CheckSetAsValue(*out));
   return PlaceSet(std::move(out), name);
@@ -594,7 +609,7 @@ SqlResult<ExprPtr> ExprBinder::PlaceSet(ExprPtr out, const std::string& name) {
     if (same) return context_.columns.Ref(known.column);
   }
   PendingSet set;
-  set.column = context_.columns.Add({.name = name, .table = {}, .type = out->type});
+  set.column = AddColumnFor(&context_, *out, name);
   KeepRowShape(&context_, *out, set.column);
   set.call = std::move(out);
   ExprPtr ref = context_.columns.Ref(set.column);

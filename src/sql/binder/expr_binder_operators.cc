@@ -5,6 +5,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
@@ -92,10 +93,13 @@ SqlResult<ExprPtr> ExprBinder::MakeComparison(ExprKind kind, std::string_view op
   }
   RETURN_IF_ERROR(ApplyOutputCasts(context_, op, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
+  RETURN_IF_ERROR(ApplyRulesOfPattern(context_, *call.function, rules, &args));
   RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &args));
   auto out = std::make_shared<Expr>();
   out->kind = kind;
   out->type = Type{call.result};
+  out->domain =
+      DomainOfBuiltInCall(context_, op, call.function->params, call.function->result, args);
   out->function = call.function;
   out->args = std::move(args);
   out->position = position;
@@ -452,6 +456,7 @@ SqlResult<ExprPtr> ExprBinder::MakeQuantified(std::string_view op, ExprPtr left,
   }
   sides = {std::move(left), std::move(array)};
   RETURN_IF_ERROR(ApplyRules(rules, &call, &sides));
+  RETURN_IF_ERROR(ApplyRulesOfPattern(context_, *call.function, rules, &sides));
   RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &sides));
   auto out = std::make_shared<Expr>();
   out->kind = ExprKind::kArrayOp;

@@ -4,6 +4,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/place_ctes.h"
@@ -172,6 +173,8 @@ SqlResult<ExprList> ExprBinder::BindOnlyRow(const ast::SubqueryExpr& e) {
     auto field = std::make_shared<Expr>();
     field->kind = ExprKind::kField;
     field->type = row->args[i]->type;
+    field->domain = row->args[i]->domain;
+    field->collation = row->args[i]->collation;
     field->args = {whole};
     field->index = static_cast<int>(i);
     field->name = query.names[i];
@@ -220,8 +223,8 @@ SqlResult<ExprPtr> ExprBinder::CompareWithRows(const ast::SubqueryExpr& e, ExprL
       if (wanted == TypeId::kName && equal.params[1 - side] != wanted) wanted = TypeId::kText;
       ASSIGN_OR_RETURN(pair[side], CoerceArgument(context_, pair[side], wanted));
     }
-    ASSIGN_OR_RETURN(const Type type, UnifyTypes(context_, &pair, "IN"));
-    if (!IsComparable(type.id)) {
+    ASSIGN_OR_RETURN(const DeclaredType type, UnifyTypes(context_, &pair, "IN"));
+    if (!IsComparable(type.base.id)) {
       return Unsupported("this comparison of a row with a subquery is", e.position);
     }
     args[i] = std::move(pair[0]);
@@ -261,9 +264,10 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
         e.position);
   }
   if (e.type == SubqueryType::kScalar) context_.star_names[&e] = query.names[0];
-  Type type{TypeId::kBool};
+  DeclaredType declared{Type{TypeId::kBool}};
+  Type& type = declared.base;
   if (mode != ApplyNode::Mode::kExists) {
-    type = context_.columns.Get(query.plan->columns[0]).type;
+    declared = context_.columns.Get(query.plan->columns[0]).declared();
     if (operand != nullptr && IsTrueArray(type.id)) {
       // There are no arrays of arrays, so each becomes a row of one field.
       return CompareWithRows(e, {std::move(operand)}, std::move(query));
@@ -271,15 +275,18 @@ SqlResult<ExprPtr> ExprBinder::BindSubquery(const ast::SubqueryExpr& e) {
     if (operand != nullptr)
       RETURN_IF_ERROR(CheckBuiltinComparison(e, {operand, MakeNull(type)}, &context_, this));
     const bool nests_arrays = e.type == SubqueryType::kArray && IsTrueArray(type.id);
+    if (nests_arrays) declared.domain = 0;
     if (mode == ApplyNode::Mode::kArray && !nests_arrays) {
       const TypeId array = ArrayOf(type.id);
       if (array == TypeId::kInvalid) {
         return Unsupported("a set of values of type " + FormatType(type) + " is", e.position);
       }
+      declared.domain = ArrayDomain(declared);
       type = Type{array};
     }
   }
-  ExprPtr result = PlaceSubquery(std::move(query.plan), mode, type, e.position);
+  ExprPtr result =
+      DeclaredAs(PlaceSubquery(std::move(query.plan), mode, type, e.position), declared);
   if (operand != nullptr) MarkSearched(*result, &context_);
   NoteSubquery(e, result, options_, pending_);
   switch (e.type) {

@@ -5,6 +5,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query/as_of.h"
@@ -109,7 +110,7 @@ SqlResult<BoundQuery> QueryBinder::BindValues(const ast::Values& values, const S
   for (size_t c = 0; c < node->rows[0].size(); ++c) {
     ExprList column;
     for (const ExprList& row : node->rows) column.push_back(row[c]);
-    Type type = column[0]->type;
+    DeclaredType type = DeclaredTypeOf(*column[0]);
     const bool correlated = !pending.subqueries.empty();
     if (correlated) all.insert(all.end(), column.begin(), column.end());
     const bool keep = !options.resolve_unknown && column.size() == 1 && !correlated;
@@ -118,8 +119,7 @@ SqlResult<BoundQuery> QueryBinder::BindValues(const ast::Values& values, const S
     }
     for (size_t r = 0; r < node->rows.size(); ++r) node->rows[r][c] = column[r];
     bound.names.push_back("column" + std::to_string(c + 1));
-    node->columns.push_back(
-        context_.columns.Add({.name = bound.names.back(), .table = {}, .type = type}));
+    node->columns.push_back(context_.columns.Add(ColumnOfType(bound.names.back(), type)));
   }
   if (context_.log != nullptr) context_.log->rows[&values] = node->rows;
   bound.plan = std::move(node);
@@ -140,10 +140,10 @@ SqlResult<BoundQuery> QueryBinder::BindSetOperation(const ast::SetOperation& ope
   }
   auto node = std::make_unique<LogicalSetOp>();
   for (size_t i = 0; i < types.size(); ++i) {
-    ColumnInfo info{.name = left.names[i], .table = {}, .type = types[i]};
-    const DescriptorId domain = context_.columns.Get(left.plan->columns[i]).domain;
-    if (context_.columns.Get(right.plan->columns[i]).domain == domain) info.domain = domain;
-    node->columns.push_back(context_.columns.Add(std::move(info)));
+    const DeclaredType one = context_.columns.Get(left.plan->columns[i]).declared();
+    const DeclaredType other = context_.columns.Get(right.plan->columns[i]).declared();
+    node->columns.push_back(
+        context_.columns.Add(ColumnOfType(left.names[i], MergeDeclared(types[i], one, other))));
   }
   node->op = operation.op == ast::SetOperation::Op::kUnion       ? SetOpNode::Op::kUnion
              : operation.op == ast::SetOperation::Op::kIntersect ? SetOpNode::Op::kIntersect

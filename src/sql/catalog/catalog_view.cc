@@ -241,7 +241,7 @@ SqlStatus CatalogView::UseTypes(const Relation& relation) {
   if (const TablePtr table = AsTable(relation)) {
     for (const ColumnDescriptor& column : table->columns) add(column.type, column.domain);
   } else if (const ViewPtr view = AsView(relation)) {
-    for (const ViewDescriptor::Column& column : view->columns) add(column.type, 0);
+    for (const ViewDescriptor::Column& column : view->columns) add(column.type, column.domain);
   } else if (const TypePtr type = AsType(relation)) {
     for (const TypeField& field : type->fields) add(field.type, field.domain);
     add(type->base, type->base_domain);

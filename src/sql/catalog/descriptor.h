@@ -91,6 +91,7 @@ struct ColumnDescriptor {
   // What an index is about that no column holds: an expression, or whether a partial index has the
   // row. Rows are written without it; who writes indexes computes it.
   bool only_in_indexes() const { return hidden && computed; }
+  DeclaredType declared() const { return {type, domain, collation}; }
 
   friend bool operator==(const ColumnDescriptor&, const ColumnDescriptor&) = default;
 };
@@ -352,7 +353,8 @@ struct ViewDescriptor {
     std::string name;
     Type type;
     StoredSql default_expr = {};  // for INSERT and UPDATE through the view; empty: none
-    DescriptorId domain = 0;      // as in ColumnDescriptor, but only shown
+    DescriptorId domain = 0;      // as in ColumnDescriptor, but no dependency: it may be gone
+    DescriptorId collation = 0;   // Not stored: for the table that CREATE TABLE AS makes.
     friend bool operator==(const Column&, const Column&) = default;
   };
   // WITH CHECK OPTION: what is written through the view must be in it; cascaded: and in those

@@ -188,7 +188,7 @@ void VisitReferences(ViewDescriptor* view, ReferenceVisitor* visitor) {
          triggers] = *view;
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   uint32_t number = 0;
-  for (auto& [column_name, type, default_expr, domain] : columns) {
+  for (auto& [column_name, type, default_expr, domain, collation] : columns) {
     visitor->VisitType({}, &type, &domain);
     visitor->VisitSql(PartOwner(DependencyKind::kViewDefault, ++number), &default_expr);
   }
@@ -211,7 +211,7 @@ void VisitReferences(TypeDescriptor* type, ReferenceVisitor* visitor) {
     visitor->VisitSql(PartOwner(DependencyKind::kDomain, oid, OwnColumns::kValue), &expr);
   }
   uint32_t number = 0;
-  for (auto& [field_name, field_type, domain] : fields)
+  for (auto& [field_name, field_type, domain, collation] : fields)
     visitor->VisitType(PartOwner(DependencyKind::kDomain, ++number), &field_type, &domain);
 }
 

@@ -108,4 +108,19 @@ SqlStatus PlanFieldDefaults(PlannedCopy* plan, CatalogView* view) {
   return {};
 }
 
+SqlResult<ExprPtr> WithChecksBeforeTriggers(ExprPtr condition, const TableDescriptor& table,
+                                            CatalogView* view) {
+  // Rows that a condition skips are checked too.
+  if (condition == nullptr && table.triggers.empty() && table.tree == nullptr) return condition;
+  const ColumnFilter is_given = [](const ColumnDescriptor& column) { return !column.computed; };
+  ASSIGN_OR_RETURN(const std::vector<CheckConstraint> checks,
+                   DomainChecksOf(table, is_given, view));
+  if (checks.empty()) return condition;
+  ExprList all;
+  all.reserve(checks.size() + 1);
+  for (const CheckConstraint& check : checks) all.push_back(check.predicate);
+  if (condition != nullptr) all.push_back(std::move(condition));
+  return MakeAnd(std::move(all));
+}
+
 }  // namespace steno::sql

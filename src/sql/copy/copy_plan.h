@@ -18,4 +18,9 @@ bool NeedsSnapshot(const PlannedCopy& plan);
 // Sets plan->field_defaults.
 SqlStatus PlanFieldDefaults(PlannedCopy* plan, CatalogView* view);
 
+// Returns `condition`, which may be null, after the checks of the table's domains, if the table may
+// have triggers. These take the fields of a row for checked.
+SqlResult<ExprPtr> WithChecksBeforeTriggers(ExprPtr condition, const TableDescriptor& table,
+                                            CatalogView* view);
+
 }  // namespace steno::sql

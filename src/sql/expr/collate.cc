@@ -56,7 +56,7 @@ FunctionList CollatedOperators() {
 }  // namespace
 
 const Expr* FindCollate(const Expr& e) {
-  if (IsCollate(e)) return &e;
+  if (IsCollate(e) && !e.implicit) return &e;
   if (!IsCollatable(e.type.id)) return nullptr;
   // What CASE compares is no part of its value.
   const size_t first = e.kind == ExprKind::kCase && e.flag ? 1 : 0;
@@ -64,6 +64,26 @@ const Expr* FindCollate(const Expr& e) {
     if (const Expr* const found = FindCollate(*e.args[i]); found != nullptr) return found;
   }
   return nullptr;
+}
+
+// The first of several counts. Their rules are the same, or else no argument has those of `e`.
+static uint32_t ImplicitCollationOf(const Expr& e) {
+  if (!IsCollatable(e.type.id)) return 0;
+  if (e.collation != 0) return e.collation;
+  if (IsCollate(e)) return ImplicitCollationOf(*e.args[0]);
+  for (size_t i = e.kind == ExprKind::kCase && e.flag ? 1 : 0; i < e.args.size(); ++i) {
+    if (CollationOf(e.args[i]->type.id) != CollationOf(e.type.id)) continue;
+    if (const uint32_t oid = ImplicitCollationOf(*e.args[i]); oid != 0) return oid;
+  }
+  return 0;
+}
+
+ExprCollation CollationOfExpr(const Expr& e) {
+  using enum ExprCollation::Strength;
+  if (const Expr* const written = FindCollate(e))
+    return {static_cast<uint32_t>(written->index), kExplicit};
+  const uint32_t oid = ImplicitCollationOf(e);
+  return {oid, oid == 0 ? kNone : kImplicit};
 }
 
 const FunctionDef* FindCollatedOperator(std::string_view name) {
@@ -85,6 +105,7 @@ ExprPtr MakeCollate(ExprPtr e, uint32_t oid, Collation rules, int position) {
   out->type = Type{WithCollation(e->type.id, rules), e->type.typmod};
   out->cast = Cast{e->type.id, out->type.id, CastContext::kImplicit, nullptr};
   out->index = static_cast<int>(oid);
+  out->domain = e->domain;
   out->position = position;
   out->args.push_back(std::move(e));
   return out;

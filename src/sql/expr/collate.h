@@ -21,6 +21,15 @@ inline bool IsCollate(const Expr& e) {
 }
 // The COLLATE that decides about `e`; null: it has its rules from columns, or none.
 const Expr* FindCollate(const Expr& e);
+
+// Several collations can have the same rules: "C", "POSIX" and the default, for example.
+struct ExprCollation {
+  enum class Strength : uint8_t { kNone, kImplicit, kExplicit };
+  uint32_t oid = 0;  // 0: nothing in the expression declares one
+  Strength strength = Strength::kNone;
+};
+ExprCollation CollationOfExpr(const Expr& e);
+
 // As SQL has it in the place of the name; a marker (own_types.h) for those that users made.
 // REQUIRES: IsCollate(e).
 std::string CollationNameIn(const Expr& e);

@@ -100,6 +100,19 @@ ExprPtr MakeCaseTest(Type type) {
   return NewExpr(ExprKind::kCaseTest, type);
 }
 
+ExprPtr WithDomain(ExprPtr e, uint32_t domain) {
+  const DeclaredType type{e->type, domain, e->collation};
+  return DeclaredAs(std::move(e), type);
+}
+
+ExprPtr DeclaredAs(ExprPtr e, const DeclaredType& type) {
+  if (e->domain == type.domain && e->collation == type.collation) return e;
+  auto copy = std::make_shared<Expr>(*e);
+  copy->domain = type.domain;
+  copy->collation = type.collation;
+  return copy;
+}
+
 bool IsTrueConstant(const Expr& e) {
   return IsConstant(e) && e.type.id == TypeId::kBool && !e.value.is_null() && e.value.as_bool();
 }

@@ -19,6 +19,7 @@
 
 #include "sql/types/cast.h"
 #include "sql/types/datum.h"
+#include "sql/types/declared_type.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -76,6 +77,9 @@ using ExprList = std::vector<ExprPtr>;
 struct Expr {
   ExprKind kind = ExprKind::kConstant;
   Type type;
+  // With `type`, its DeclaredType. A value has a domain only if it has passed the domain's checks.
+  uint32_t domain = 0;
+  uint32_t collation = 0;  // 0: it follows from the arguments, see CollationOfExpr
   ExprList args;
   Datum value;
   int index = -1;
@@ -109,6 +113,9 @@ ExprPtr MakeIsNull(ExprPtr arg, bool negated = false);
 // REQUIRES: it will be part of a condition, or be `otherwise`, of a kCase over an operand of
 // `type`.
 ExprPtr MakeCaseTest(Type type);
+// Returns `e` with that domain, or with the domain and the collation of `type`, and checks nothing.
+ExprPtr WithDomain(ExprPtr e, uint32_t domain);
+ExprPtr DeclaredAs(ExprPtr e, const DeclaredType& type);
 
 // --- Questions ---
 inline bool IsConstant(const Expr& e) {

@@ -26,7 +26,8 @@ Datum Not(CallFrame& f) {
 template <bool kMatches>
 Datum LikeIgnoringCase(CallFrame& f) {
   const Collation rules = CollationOf(f.arg_type(1).id);
-  if (ComparesBytes(rules)) return kMatches ? Call<kernels::ILike>(f) : Not<kernels::ILike>(f);
+  if (ComparesBytes(rules) && rules != kCCollation)
+    return kMatches ? Call<kernels::ILike>(f) : Not<kernels::ILike>(f);
   Datum lower[2];
   for (size_t i = 0; i < 2; ++i) {
     const SqlResult<std::string> text = ChangeCase(rules, LetterCase::kLower, f.arg(i).as_string());

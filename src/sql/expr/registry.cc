@@ -302,7 +302,10 @@ SqlResult<ResolvedCall> ResolveFunction(std::string_view name, std::span<const T
     return errors::FeatureNotSupported("function " + std::string(name) + " is not supported");
   }
   const std::string signature = std::string(name) + "(" + TypeList(arguments) + ")";
-  return Resolve(FindFunctions(name), arguments, &ResolveOverload,
+  const ResolveAmong without_domains = [](auto given, auto candidates) {
+    return ResolveOverload(given, candidates);
+  };
+  return Resolve(FindFunctions(name), arguments, without_domains,
                  errors::UndefinedFunction(signature), errors::AmbiguousFunction(signature),
                  errors::DatatypeMismatch(
                      "could not determine polymorphic type because input has type unknown"));

@@ -201,7 +201,8 @@ class Matcher {
   // `a LIKE 'abc%'` is a >= 'abc' AND a < 'abd'.
   void MatchLike(const Expr& e) {
     const ExprPtr& pattern = e.args[1];
-    const bool text = type_ == TypeId::kText || type_ == TypeId::kVarchar;
+    const TypeId type = WithPlainKeys(type_);
+    const bool text = type == TypeId::kText || type == TypeId::kVarchar;
     if (!text || !IsColumn(e.args[0], id_) || !IsConstant(*pattern)) return;
     if (pattern->value.is_null()) return;
     const std::string_view whole = pattern->value.as_string();

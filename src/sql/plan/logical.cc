@@ -142,7 +142,9 @@ void CollectUsedAndMade(const LogicalNode& node, std::set<ColumnId>* used,
 ExprPtr ColumnTable::Ref(ColumnId id) const {
   const ColumnInfo& info = Get(id);
   // The name of an expression's column is its text, ready to print.
-  return MakeColumn(id, info.type, info.table.empty() ? info.name : QuoteIdentifier(info.name));
+  return DeclaredAs(
+      MakeColumn(id, info.type, info.table.empty() ? info.name : QuoteIdentifier(info.name)),
+      info.declared());
 }
 
 void ForEachColumnExpr(LogicalNode& node, const std::function<void(ExprPtr&)>& fn) {

@@ -30,9 +30,20 @@ struct ColumnInfo {
   Type type;
   DescriptorId table_id = 0;  // of a plain column of a table
   int column_number = 0;
-  DescriptorId domain = 0;                               // as in ColumnDescriptor
+  DescriptorId domain = 0;                               // as in DeclaredType
+  DescriptorId collation = 0;                            // likewise
   kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of the table, which has its statistics
+
+  DeclaredType declared() const { return {type, domain, collation}; }
 };
+
+inline ColumnInfo ColumnOfType(std::string name, const DeclaredType& type, std::string alias = {}) {
+  return {.name = std::move(name),
+          .table = std::move(alias),
+          .type = type.base,
+          .domain = type.domain,
+          .collation = type.collation};
+}
 
 inline ColumnInfo ColumnOfTable(const TableDescriptor& table, const ColumnDescriptor& column,
                                 std::string alias) {
@@ -42,6 +53,7 @@ inline ColumnInfo ColumnOfTable(const TableDescriptor& table, const ColumnDescri
           .table_id = table.id,
           .column_number = static_cast<int>(column.id),
           .domain = column.domain,
+          .collation = column.collation,
           .tablespace = table.tablespace};
 }
 

@@ -547,7 +547,11 @@ struct OutputColumn {
   Type type;
   DescriptorId table = 0;  // 0: not a plain column
   int column_number = 0;
-  DescriptorId domain = 0;  // as in ColumnDescriptor
+  DescriptorId domain = 0;             // as in DeclaredType
+  DescriptorId collation = 0;          // likewise
+  TypeId row_type = TypeId::kInvalid;  // of a row variable, whose `type` is record
+
+  DeclaredType declared() const { return {type, domain, collation}; }
 };
 
 // A subquery without outer references. The result is one value, as ApplyNode's modes say.

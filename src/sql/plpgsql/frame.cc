@@ -12,12 +12,20 @@
 namespace steno::sql::plpgsql {
 
 ShapePtr RowShape::Of(std::vector<std::string> names, std::vector<Type> types) {
+  std::vector<DeclaredType> declared;
+  declared.reserve(types.size());
+  for (const Type type : types) declared.push_back({type});
+  return OfDeclared(std::move(names), std::move(declared));
+}
+
+ShapePtr RowShape::OfDeclared(std::vector<std::string> names, std::vector<DeclaredType> types) {
   auto shape = std::make_shared<RowShape>();
   std::vector<Datum> labels;
   for (const std::string& name : names) labels.push_back(Datum::String(name));
   shape->labels = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(labels)));
   shape->names = std::move(names);
-  shape->types = std::move(types);
+  for (const DeclaredType& type : types) shape->types.push_back(type.base);
+  shape->declared = std::move(types);
   return shape;
 }
 
@@ -27,8 +35,8 @@ int RowShape::Find(const std::string& name) const {
 }
 
 Value Slot::Whole() const {
-  if (!is_row) return {type, value};
-  Value whole{Type{TypeId::kRecord}, Datum::Null(), shape, type, row_of};
+  if (!is_row) return {.type = type, .value = value, .domain = domain};
+  Value whole{Type{TypeId::kRecord}, Datum::Null(), shape, type, row_of, domain};
   if (is_null()) return whole;
   RecordValue record;
   record.types = shape->types;
@@ -112,7 +120,7 @@ SqlStatus Assign(Slot* slot, Value value, const FormatSettings& settings) {
   if (!slot->declared && IsComposite(value.type.id))
     value.value = WithFieldNames(value.value, value.type, settings);
   const RecordValue& record = value.value.as_record();
-  const ShapePtr shape = RowShape::Of(record);
+  const ShapePtr shape = value.shape != nullptr ? value.shape : RowShape::Of(record);
   return AssignRow(slot, shape, Row(record.values.begin(), record.values.end()), settings);
 }
 

@@ -9,6 +9,7 @@
 #include "sql/plpgsql/ast.h"
 #include "sql/types/batch.h"
 #include "sql/types/datum.h"
+#include "sql/types/declared_type.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
 #include "sql/types/text/collation.h"
@@ -21,10 +22,13 @@ namespace steno::sql::plpgsql {
 struct RowShape {
   std::vector<std::string> names;
   std::vector<Type> types;
-  Datum labels;  // the names, as RecordValue has them
+  std::vector<DeclaredType> declared;  // `types` with their domains and collations
+  Datum labels;                        // the names, as RecordValue has them
 
   static std::shared_ptr<const RowShape> Of(std::vector<std::string> names,
                                             std::vector<Type> types);
+  static std::shared_ptr<const RowShape> OfDeclared(std::vector<std::string> names,
+                                                    std::vector<DeclaredType> types);
   static std::shared_ptr<const RowShape> Of(const RecordValue& record);
   int Find(const std::string& name) const;  // -1: there is none
 };
@@ -37,20 +41,23 @@ struct Value {
   ShapePtr shape = nullptr;
   Type row_type = {};
   uint32_t row_of = 0;
+  uint32_t domain = 0;  // whose checks it is known to have passed
 };
 
 // What a variable holds: a value, or a row.
 struct Slot {
   Type type;
   Datum value;
-  uint32_t domain = 0;  // what the value is checked by
-  uint32_t row_of = 0;  // the relation whose row it is declared as
+  uint32_t domain = 0;     // as in DeclaredType
+  uint32_t collation = 0;  // likewise
+  uint32_t row_of = 0;     // the relation whose row it is declared as
   bool is_row = false;
   bool declared = false;      // the row's fields are fixed
   bool is_empty_row = false;  // it has no fields, and is not NULL
   ShapePtr shape;             // null: it has none yet
   Row values;                 // empty: the row is NULL, unless is_empty_row
 
+  DeclaredType declared_type() const { return {type, domain, collation}; }
   bool is_null() const { return is_row ? values.empty() && !is_empty_row : value.is_null(); }
   void SetNull() {
     value = Datum::Null();
@@ -66,7 +73,7 @@ struct Slot {
   Value Whole() const;
   // Texts compare by these rules, if their type says nothing else.
   void Collate(Collation rules) {
-    const bool open = IsCollatable(type.id) && !IsCollated(type.id);
+    const bool open = IsCollatable(type.id) && !IsCollated(type.id) && collation == 0;
     if (open && rules != Collation::kDefault) type.id = WithCollation(type.id, rules);
   }
 };

@@ -34,8 +34,8 @@ class Host {
   }
   // Returns the value as it is, unless a user-defined assignment cast converts it to `type`.
   virtual Task<SqlResult<Value>> ApplyUserCast(Value value, TypeId /*type*/) { co_return value; }
-  // 23514 and the like where the value is not one of the domain.
-  virtual Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) = 0;
+  // 23514 and the like unless the value and its parts satisfy their domains.
+  virtual Task<SqlStatus> CheckDomain(DeclaredType type, Datum value) = 0;
 
   virtual Cursors& cursors() = 0;
   // Called before a row of a cursor is fetched. 55000 if the fields of its values have moved.

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
+#include "sql/plpgsql/domain_checks.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
@@ -415,7 +417,10 @@ Task<SqlStatus> Interpreter::RunReturn(const Statement* s) {
       CO_ASSIGN_OR_RETURN(value_, co_await host_.ApplyUserCast(value_, result_.type.id));
     }
     CO_ASSIGN_OR_RETURN(value_.value, Convert(value_, result_.type, host_.settings()));
-
+    if (HasDomain(DeclaredType{result_.type}, host_.settings())) {
+      CO_RETURN_IF_ERROR(
+          co_await CheckConverted({value_.type}, {result_.type}, value_.value, &host_));
+    }
     phase_.clear();
     value_.type = result_.type;
     co_return SqlStatus();
@@ -429,6 +434,8 @@ Task<SqlStatus> Interpreter::AddValue(Value value) {
       CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, result_.type.id));
     }
     CO_ASSIGN_OR_RETURN(Datum converted, Convert(value, result_.type, host_.settings()));
+    if (HasDomain(DeclaredType{result_.type}, host_.settings()))
+      CO_RETURN_IF_ERROR(co_await CheckConverted({value.type}, {result_.type}, converted, &host_));
     co_return rows_.Add(Row{std::move(converted)});
   }
   if (result_.row == nullptr) {
@@ -438,7 +445,7 @@ Task<SqlStatus> Interpreter::AddValue(Value value) {
   Slot row;
   row.is_row = row.declared = true;
   row.shape = result_.row;
-  CO_RETURN_IF_ERROR(Assign(&row, std::move(value), host_.settings()));
+  CO_RETURN_IF_ERROR(co_await AssignChecked(&row, std::move(value), &host_));
   row.values.resize(result_.row->types.size());
   co_return rows_.Add(std::move(row.values));
 }
@@ -487,7 +494,13 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
   for (size_t i = 0; result_.row != nullptr && i < wanted.size(); ++i) {
     if (wanted[i].typmod >= 0 && wanted[i].typmod != types[i].typmod) unfitted.push_back(i);
   }
-  if (!any && rows_.empty() && unfitted.empty()) {
+  const auto lacks_domain = [](const DeclaredType& given, const DeclaredType& field) {
+    return field.domain != 0 && given.domain != field.domain;
+  };
+  const bool checks =
+      result_.row != nullptr && result_.out.empty() &&
+      !std::ranges::equal(rows.shape->declared, result_.row->declared, std::not_fn(lacks_domain));
+  if (!any && !checks && rows_.empty() && unfitted.empty()) {
     rows_ = std::move(rows.rows);
     co_return SqlStatus();
   }
@@ -497,6 +510,9 @@ Task<SqlStatus> Interpreter::ReturnQuery(const Statement* s) {
       const Value value{types[column], std::move(row[column])};
       CO_ASSIGN_OR_RETURN(row[column], Convert(value, wanted[column], host_.settings()));
     }
+    if (checks)
+      CO_RETURN_IF_ERROR(
+          co_await CheckConvertedRow(rows.shape->declared, result_.row, &row, &host_));
     if (any) {
       Slot whole;
       whole.is_row = true;

@@ -119,6 +119,7 @@ class Interpreter {
   Task<SqlStatus> StoreElement(const std::vector<Target>* targets, Value element);
   Task<SqlStatus> StorePart(const Target* target, Value value);
   SqlStatus StoreField(const Target& target, const Value& value);
+  Task<SqlStatus> StoreCheckedField(const Target* target, Value value);
   Task<SqlStatus> StoreRow(const std::vector<Target>* targets, const Rows* rows, size_t row);
 
   const Function& function_;

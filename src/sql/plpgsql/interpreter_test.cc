@@ -76,7 +76,7 @@ class LittleHost final : public Host {
     rows.affected = count;
     co_return rows;
   }
-  Task<SqlStatus> CheckDomain(uint32_t, Datum) override { co_return SqlStatus(); }
+  Task<SqlStatus> CheckDomain(DeclaredType, Datum) override { co_return SqlStatus(); }
   const FormatSettings& settings() const override { return settings_; }
   SqlStatus CheckGoOn() override { return {}; }
   void Notice(std::string_view severity, const SqlError& notice) override {

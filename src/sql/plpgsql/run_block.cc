@@ -7,6 +7,7 @@
 
 #include "absl/strings/match.h"
 #include "sql/plpgsql/assign_part.h"
+#include "sql/plpgsql/domain_checks.h"
 #include "sql/plpgsql/interpreter.h"
 #include "sql/plpgsql/parser.h"
 #include "sql/types/errors.h"
@@ -42,12 +43,15 @@ TypeId TypeOfTarget(const Target& target, const Slot& slot) {
 SqlResult<Slot> SlotOfArray(const Slot& element) {
   if (IsTrueArray(element.type.id)) return element;
   const TypeId array = ArrayOf(element.type.id);
-  if (element.domain != 0 || element.type.id == TypeId::kRecord || array == TypeId::kInvalid) {
+  if (element.type.id == TypeId::kRecord || array == TypeId::kInvalid) {
     return errors::FeatureNotSupported("an array of this %TYPE is not supported")
         .WithHint("Write the name of the type.");
   }
   Slot slot;
   slot.type = Type{array, element.type.typmod};
+  // The id after that of a domain stands for its array type.
+  slot.domain = element.domain == 0 ? 0 : element.domain + 1;
+  slot.collation = element.collation;
   return slot;
 }
 
@@ -90,7 +94,7 @@ Task<SqlStatus> Interpreter::Declare(const Statement* s) {
       SqlStatus stored = co_await Store(&target, std::move(value));
       CO_RETURN_IF_ERROR(stored);
     } else if (SlotOf(number).domain != 0) {
-      SqlStatus allowed = co_await host_.CheckDomain(SlotOf(number).domain, Datum::Null());
+      SqlStatus allowed = co_await host_.CheckDomain(SlotOf(number).declared_type(), Datum::Null());
       CO_RETURN_IF_ERROR(allowed);
     }
     phase_.clear();
@@ -191,6 +195,25 @@ SqlStatus Interpreter::StoreField(const Target& target, const Value& value) {
   return {};
 }
 
+Task<SqlStatus> Interpreter::StoreCheckedField(const Target* target, Value value) {
+  Slot& row = SlotOf(target->variable);
+  const int field = row.shape == nullptr ? -1 : row.shape->Find(target->field);
+  const auto place = static_cast<size_t>(field);
+  if (field < 0 || (row.domain == 0 && !HasDomain(row.shape->declared[place], host_.settings())))
+    co_return StoreField(*target, value);
+  Slot before = row;
+  CO_RETURN_IF_ERROR(StoreField(*target, value));
+  SqlStatus holds;
+  if (row.domain != 0) {
+    holds = co_await host_.CheckDomain(row.declared_type(), row.Whole().value);
+  } else {
+    const DeclaredType source{value.type, value.domain};
+    holds = co_await CheckConverted(source, row.shape->declared[place], row.values[place], &host_);
+  }
+  if (!holds.has_value()) row = std::move(before);
+  co_return holds;
+}
+
 // a[i] := value, r.a[i].b := value.
 Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
   Target whole{.variable = target->variable, .field = target->field};
@@ -214,6 +237,10 @@ Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
     }
   }
   CO_ASSIGN_OR_RETURN(now.value, WithPart(now, steps, value, host_.settings()));
+  // It has the variable's type, but its new part has not been checked.
+  const DeclaredType type{now.type};
+  if (HasDomain(type, host_.settings()))
+    CO_RETURN_IF_ERROR(co_await host_.CheckDomain(type, now.value));
   co_return co_await Store(&whole, std::move(now));
 }
 
@@ -224,15 +251,7 @@ Task<SqlStatus> Interpreter::Store(const Target* target, Value value, bool is_li
     CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, type));
   }
 
-  if (!target->field.empty()) {
-    Slot& row = SlotOf(target->variable);
-    if (row.domain == 0) co_return StoreField(*target, value);
-    Slot before = row;
-    CO_RETURN_IF_ERROR(StoreField(*target, value));
-    SqlStatus holds = co_await host_.CheckDomain(row.domain, row.Whole().value);
-    if (!holds.has_value()) row = std::move(before);
-    co_return holds;
-  }
+  if (!target->field.empty()) co_return co_await StoreCheckedField(target, std::move(value));
   const Variable& variable = VariableOf(target->variable);
   Slot& slot = SlotOf(target->variable);
   if (variable.not_null && value.value.is_null()) {
@@ -241,13 +260,9 @@ Task<SqlStatus> Interpreter::Store(const Target* target, Value value, bool is_li
                                        "NOT NULL",
                                        variable.name));
   }
-  if (slot.domain == 0) co_return Assign(&slot, std::move(value), host_.settings());
-  Slot checked = slot;
-  CO_RETURN_IF_ERROR(Assign(&checked, std::move(value), host_.settings()));
-  SqlStatus holds = co_await host_.CheckDomain(checked.domain, checked.Whole().value);
-  CO_RETURN_IF_ERROR(holds);
-  slot = std::move(checked);
-  co_return SqlStatus();
+  if (!HasDomain(slot, host_.settings()))
+    co_return Assign(&slot, std::move(value), host_.settings());
+  co_return co_await AssignChecked(&slot, std::move(value), &host_);
 }
 
 Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row values) {
@@ -261,6 +276,13 @@ Task<SqlStatus> Interpreter::StoreInRecord(int variable, ShapePtr shape, Row val
       CO_ASSIGN_OR_RETURN(value, co_await host_.ApplyUserCast(value, type.id));
     }
     CO_ASSIGN_OR_RETURN(fields[i], Convert(value, type, host_.settings()));
+  }
+  if (slot.domain != 0) {
+    Slot checked = slot;
+    checked.SetFields(fields);
+    CO_RETURN_IF_ERROR(co_await host_.CheckDomain(slot.declared_type(), checked.Whole().value));
+  } else if (shape != nullptr && HasDomain(slot, host_.settings())) {
+    CO_RETURN_IF_ERROR(co_await CheckConvertedRow(shape->declared, slot.shape, &fields, &host_));
   }
   slot.SetFields(std::move(fields));
   co_return SqlStatus();
@@ -285,7 +307,9 @@ Task<SqlStatus> Interpreter::StoreRow(const std::vector<Target>* targets, const 
   for (size_t i = 0; i < targets->size(); ++i) {
     Value value;
     if (i < values.size()) {
-      value = {rows->shape->types[i], values[i]};
+      value = {.type = rows->shape->types[i],
+               .value = values[i],
+               .domain = rows->shape->declared[i].domain};
     }
     SqlStatus stored = co_await Store(&(*targets)[i], std::move(value));
     CO_RETURN_IF_ERROR(stored);

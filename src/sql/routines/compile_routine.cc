@@ -19,12 +19,12 @@ using plpgsql::Slot;
 
 ShapePtr ShapeOfFields(const std::vector<RoutineField>& fields) {
   std::vector<std::string> names;
-  std::vector<Type> types;
+  std::vector<DeclaredType> types;
   for (const RoutineField& field : fields) {
     names.push_back(field.name);
-    types.push_back(field.type);
+    types.push_back(field.declared());
   }
-  return RowShape::Of(std::move(names), std::move(types));
+  return RowShape::OfDeclared(std::move(names), std::move(types));
 }
 
 Slot SlotFor(Type type, const std::vector<RoutineField>& fields) {
@@ -41,7 +41,8 @@ std::vector<RoutineField> CompositeFields(Type type, const FormatSettings& setti
   std::vector<RoutineField> out;
   if (!IsComposite(type.id) || settings.own_types == nullptr) return out;
   if (const auto* const fields = settings.own_types->FieldsOf(type.id)) {
-    for (const TypeField& field : *fields) out.push_back({field.name, field.type});
+    for (const TypeField& field : *fields)
+      out.push_back({field.name, field.type, field.domain, field.collation});
   }
   return out;
 }
@@ -51,7 +52,7 @@ static bool HasCurrentFields(const CompiledRoutine& instance, const FormatSettin
   const auto is_current = [&](Type type, const plpgsql::ShapePtr& shape) {
     if (!IsComposite(type.id)) return true;
     const plpgsql::ShapePtr now = ShapeOfFields(CompositeFields(type, settings));
-    return shape != nullptr && shape->names == now->names && shape->types == now->types;
+    return shape != nullptr && shape->names == now->names && shape->declared == now->declared;
   };
   const plpgsql::ResultSpec& result = instance.result;
   if (result.out.empty()) return is_current(result.type, result.row);
@@ -103,6 +104,17 @@ static SqlResult<Slot> SlotWithFields(Type type, CatalogView* view) {
   return SlotFor(type, own == nullptr ? std::vector<RoutineField>() : FieldsOf(Relation(own)));
 }
 
+// Returns the relation or the composite type of that name.
+static SqlResult<Relation> FindRowsNamed(const std::string& schema, const std::string& name,
+                                         CatalogView* view) {
+  SqlResult<Relation> relation = view->FindRelation("", schema, name);
+  if (relation.has_value() || relation.error().sqlstate != sqlstate::kWrongObjectType)
+    return relation;
+  ASSIGN_OR_RETURN(const TypePtr type, view->FindType(schema, name));
+  if (type == nullptr || !type->composite) return relation;
+  return Relation(type);
+}
+
 SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_row,
                            CatalogView* view) {
   const ast::Names& names = name.names;
@@ -110,9 +122,13 @@ SqlResult<Slot> SlotOfType(const ast::TypeName& name, bool of_column, bool of_ro
   if (of_column) {
     if (n < 2) return errors::UndefinedTable(names.back());
     const std::string schema = n > 2 ? names[n - 3] : "";
-    ASSIGN_OR_RETURN(const Relation relation, view->FindRelation("", schema, names[n - 2]));
+    ASSIGN_OR_RETURN(const Relation relation, FindRowsNamed(schema, names[n - 2], view));
     for (const RoutineField& field : FieldsOf(relation)) {
-      if (field.name == names.back()) return SlotWithFields(field.type, view);
+      if (field.name != names.back()) continue;
+      ASSIGN_OR_RETURN(Slot slot, SlotWithFields(field.type, view));
+      slot.domain = field.domain;
+      slot.collation = field.collation;
+      return slot;
     }
     return errors::UndefinedColumnOfRelation(names.back(), NameOf(relation));
   }

@@ -51,6 +51,7 @@ Task<SqlResult<Slot>> RoutineCall::Declare(const plpgsql::Variable* variable) {
       }
       ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(variable->collation, view));
       slot.type.id = WithCollation(slot.type.id, found.rules);
+      slot.collation = found.oid;
     }
     types = {};
     return types.AddDeclared(slot.type, slot.row_of, view);

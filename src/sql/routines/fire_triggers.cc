@@ -12,6 +12,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/expr/ddl_event.h"
 #include "sql/parser/ast_print.h"
+#include "sql/plpgsql/domain_checks.h"
 #include "sql/routines/routine_call.h"
 #include "sql/routines/table_use.h"
 #include "sql/session/state/context_scope.h"
@@ -194,6 +195,14 @@ Task<SqlResult<Value>> RoutineRunner::Fire(ChangedRows change, const TriggerDesc
   SqlStatus run = co_await Invoke(compiled, &frame, tables, &out);
   --trigger_depth_;
   CO_RETURN_IF_ERROR(run);
+  // Another row than NEW or OLD has not been checked for the domains of the table.
+  Slot& row = frame.slots[kNew];
+  const bool is_written =
+      trigger->timing == 'b' && new_row != nullptr && IsRowType(out.value.type.id);
+  if (is_written && out.value.shape != row.shape && plpgsql::HasDomain(row, state_.format())) {
+    RoutineCall host(this, compiled.get(), nullptr);
+    CO_RETURN_IF_ERROR(co_await plpgsql::AssignChecked(&row, out.value, &host));
+  }
   co_return std::move(out.value);
 }
 

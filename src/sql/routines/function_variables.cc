@@ -47,7 +47,7 @@ bool FunctionVariables::Holds() const {
     const ShapePtr& now = SlotOf(seen.first).shape;
     if (now == seen.second) return true;
     if (now == nullptr || seen.second == nullptr) return false;
-    return now->names == seen.second->names && now->types == seen.second->types;
+    return now->names == seen.second->names && now->declared == seen.second->declared;
   };
   for (const auto& [variable, type] : row_types_) {
     if (SlotOf(variable).type != type) return false;
@@ -125,16 +125,19 @@ ExprPtr FunctionVariables::Use(Parameter parameter) {
 
 ExprPtr FunctionVariables::Whole(int variable) {
   const Slot& slot = SlotOf(variable);
-  if (!slot.is_row) return Use({variable, -1, slot.type, ""});
+  if (!slot.is_row) return DeclaredAs(Use({variable, -1, slot.type, ""}), slot.declared_type());
   shapes_.emplace_back(variable, slot.shape);
   row_types_.emplace_back(variable, slot.type);
   if (slot.shape == nullptr) return MakeNull(Type{TypeId::kRecord});
   ExprList fields;
   for (size_t i = 0; i < slot.shape->types.size(); ++i) {
-    fields.push_back(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}));
+    fields.push_back(DeclaredAs(Use({variable, static_cast<int>(i), slot.shape->types[i], ""}),
+                                slot.shape->declared[i]));
   }
-  return OptionalRow(*slot.shape, DeclaredType(slot.type, slot.row_of), std::move(fields),
-                     Use({variable, kRowIsNull, Type{TypeId::kBool}, ""}));
+  return WithDomain(
+      OptionalRow(*slot.shape, DeclaredTypeId(slot.type, slot.row_of), std::move(fields),
+                  Use({variable, kRowIsNull, Type{TypeId::kBool}, ""})),
+      slot.domain);
 }
 
 SqlResult<ExprPtr> FunctionVariables::Field(int variable, const std::string& name) {
@@ -145,7 +148,8 @@ SqlResult<ExprPtr> FunctionVariables::Field(int variable, const std::string& nam
   const int field = slot.shape->Find(name);
   if (field < 0) return plpgsql::NoSuchField(record, name);
   shapes_.emplace_back(variable, slot.shape);
-  return Use({variable, field, slot.shape->types[static_cast<size_t>(field)], ""});
+  const DeclaredType& type = slot.shape->declared[static_cast<size_t>(field)];
+  return DeclaredAs(Use({variable, field, type.base, ""}), type);
 }
 
 SqlResult<ExprPtr> FunctionVariables::Find(const ast::Names& names) {
@@ -190,7 +194,7 @@ std::optional<VariableNames::Rows> FunctionVariables::FindRows(const std::string
   Rows rows;
   rows.number = Use({-1, -1, Type{TypeId::kInt8}, name});
   rows.names = found->second.shape->names;
-  rows.types = found->second.shape->types;
+  rows.types = found->second.shape->declared;
   return rows;
 }
 
@@ -201,8 +205,11 @@ bool DynamicVariables::IsAmong(size_t /*index*/, const std::set<int>& numbers,
 }
 
 bool DynamicVariables::is_needed() const {
-  const auto is_row = [](const plpgsql::Value& value) { return value.type.id == TypeId::kRecord; };
-  return (tables_ != nullptr && !tables_->empty()) || std::ranges::any_of(*values_, is_row);
+  const auto has_more_than_type = [](const plpgsql::Value& value) {
+    return value.type.id == TypeId::kRecord || value.domain != 0;
+  };
+  return (tables_ != nullptr && !tables_->empty()) ||
+         std::ranges::any_of(*values_, has_more_than_type);
 }
 
 std::vector<Datum> DynamicVariables::Values() const {
@@ -221,6 +228,8 @@ std::vector<Type> DynamicVariables::Types() const {
 SqlResult<ExprPtr> DynamicVariables::FindParameter(int number) {
   if (number < 1 || std::cmp_greater(number, values_->size())) return ExprPtr();
   const plpgsql::Value& row = (*values_)[static_cast<size_t>(number - 1)];
+  if (row.domain != 0 && row.type.id != TypeId::kRecord)
+    return WithDomain(MakeParameter(number - 1, row.type), row.domain);
   const bool is_null = row.value.is_null();
   if (row.type.id != TypeId::kRecord || (is_null && row.shape == nullptr)) return ExprPtr();
   const ShapePtr shape =
@@ -230,7 +239,7 @@ SqlResult<ExprPtr> DynamicVariables::FindParameter(int number) {
     const Datum field = is_null ? Datum::Null() : row.value.as_record().values[i];
     fields.push_back(MakeConstant(shape->types[i], field));
   }
-  return OptionalRow(*shape, DeclaredType(row.row_type, row.row_of), std::move(fields),
+  return OptionalRow(*shape, DeclaredTypeId(row.row_type, row.row_of), std::move(fields),
                      MakeBool(is_null));
 }
 
@@ -240,7 +249,7 @@ std::optional<VariableNames::Rows> DynamicVariables::FindRows(const std::string&
   if (found == tables_->end()) return std::nullopt;
   const TransitionTable& table = found->second;
   return Rows{MakeConstant(Type{TypeId::kInt8}, table.number), table.shape->names,
-              table.shape->types};
+              table.shape->declared};
 }
 
 }  // namespace steno::sql

@@ -119,7 +119,7 @@ SqlStatus HeldTypes::Check(TypeId type) const {
 SqlStatus HeldTypes::Check(const plpgsql::Value& value) const {
   if (value.value.is_null()) return {};
   RETURN_IF_ERROR(Check(value.type.id));
-  RETURN_IF_ERROR(Check(DeclaredType(value.row_type, value.row_of)));
+  RETURN_IF_ERROR(Check(DeclaredTypeId(value.row_type, value.row_of)));
   if (value.value.kind() == Datum::Kind::kRecord) {
     const RecordValue& record = value.value.as_record();
     for (size_t i = 0; i < record.values.size(); ++i)

@@ -104,6 +104,22 @@ bool MayHoldName(const Type& type) {
   return id == TypeId::kUnknown || id == TypeId::kOid || IsStringType(id) || IsRowType(id);
 }
 
+// The columns that clients get have only base types.
+void DeclareColumns(const PlannedStatement& plan, Rows* rows) {
+  const auto declares = [](const OutputColumn& one) {
+    return one.domain != 0 || one.collation != 0;
+  };
+  if (rows->shape == nullptr || rows->shape->types.size() != plan.columns.size() ||
+      std::ranges::none_of(plan.columns, declares)) {
+    return;
+  }
+  std::vector<DeclaredType> types;
+  types.reserve(plan.columns.size());
+  for (const OutputColumn& column : plan.columns)
+    types.push_back({rows->shape->types[types.size()], column.domain, column.collation});
+  rows->shape = plpgsql::RowShape::OfDeclared(rows->shape->names, std::move(types));
+}
+
 // For how long a statement changes the part of the session that no UndoableState::Checkpoint has.
 enum class SessionEffect : uint8_t { kNone, kInTransaction, kLasting };
 
@@ -309,6 +325,7 @@ Task<SqlResult<Rows>> RoutineCall::RunStatement(PreparedPtr statement,
   if (planned && statement->plan != nullptr && statement->plan->returns_rows) {
     // Also where there are none.
     if (!collector.rows.returns_rows) collector.OnColumns(statement->columns);
+    DeclareColumns(*statement->plan, &collector.rows);
   }
   if (!held_.empty()) CO_RETURN_IF_ERROR(co_await CompareTypes(statement.get()));
   if (const plpgsql::ShapePtr& shape = collector.rows.shape; shape != nullptr) {
@@ -458,6 +475,22 @@ Task<SqlResult<Value>> RoutineCall::EvaluateVariable(const Slot* slot) {
   co_return slot->Whole();
 }
 
+static SqlResult<Value> OnlyValueOf(const std::string& query, Rows* rows) {
+  if (rows->shape->types.size() != 1) {
+    return errors::SyntaxError("query \"" + query + "\" returned " +
+                                   std::to_string(rows->shape->types.size()) + " columns",
+                               0);
+  }
+  if (rows->rows.size() > 1) {
+    return errors::Make(sqlstate::kCardinalityViolation,
+                        "query \"" + query + "\" returned more than one row");
+  }
+  ASSIGN_OR_RETURN(Datum value, TakeFirstValue(&rows->rows));
+  return Value{.type = rows->shape->types[0],
+               .value = std::move(value),
+               .domain = rows->shape->declared[0].domain};
+}
+
 Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* frame) {
   const auto shift = static_cast<int>(kSelect.size());
   SqlResult<Piece*> piece = Prepare(*sql);
@@ -504,6 +537,7 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), lookups);
     state_.txn().EndInner(std::move(outer));
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
+    value->domain = plan->columns[0].domain;
     if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(*value));
     if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(variables->Inputs()));
     co_return value;
@@ -515,17 +549,7 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
   SqlResult<Rows> rows = co_await RunStatement(statement, {}, kDecisive);
   if (!rows.has_value()) co_return Placed(std::move(rows).error(), sql->text, shift, true);
   if (held_.has_moved()) CO_RETURN_IF_ERROR(CheckInputs(variables->Inputs()));
-  if (rows->shape->types.size() != 1) {
-    co_return errors::SyntaxError("query \"" + sql->text + "\" returned " +
-                                      std::to_string(rows->shape->types.size()) + " columns",
-                                  0);
-  }
-  if (rows->rows.size() > 1) {
-    co_return errors::Make(sqlstate::kCardinalityViolation,
-                           "query \"" + sql->text + "\" returned more than one row");
-  }
-  CO_ASSIGN_OR_RETURN(Datum value, TakeFirstValue(&rows->rows));
-  co_return Value{rows->shape->types[0], std::move(value)};
+  co_return OnlyValueOf(sql->text, &*rows);
 }
 
 Task<SqlResult<Datum>> RoutineCall::EvaluateQuery(PreparedPtr query,
@@ -607,18 +631,17 @@ Task<SqlResult<Value>> RoutineCall::ApplyUserCast(Value value, TypeId type) {
   co_return co_await EvaluateAlone(std::move(cast), std::vector(1, value.value), lookups);
 }
 
-Task<SqlStatus> RoutineCall::CheckDomain(uint32_t domain, Datum value) {
+Task<SqlStatus> RoutineCall::CheckDomain(DeclaredType type, Datum value) {
   ExprPtr checked;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
-    checked = nullptr;
-    ASSIGN_OR_RETURN(const TypePtr type, view->FindType(domain));
-    if (type == nullptr) return {};
+    // The function then depends on the domain's current constraints.
+    if (type.domain != 0) RETURN_IF_ERROR(view->FindType(type.domain));
     ASSIGN_OR_RETURN(checked,
-                     CheckedValue(MakeConstant(type->base, value), *type, settings(), view));
+                     CheckedValue(MakeConstant(type.base, value), type.domain, settings(), view));
     return {};
   };
   CO_RETURN_IF_ERROR(co_await runner_.checks_.Bind(std::move(bind)));
-  if (checked == nullptr) co_return SqlStatus();
+  if (IsConstant(*checked)) co_return SqlStatus();
   CO_RETURN_IF_ERROR(runner_.limits_.Check(*checked));
   EvalContext eval = state_.NewEval();
   CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await LoadLookupsOf(checked));

@@ -29,7 +29,7 @@ class RoutineCall final : public plpgsql::Host {
   // No statement is under way around the routine, so it may end the transaction.
   void AllowTransactionEnd() { may_commit_ = true; }
   Task<SqlResult<plpgsql::Value>> ApplyUserCast(plpgsql::Value value, TypeId type) override;
-  Task<SqlStatus> CheckDomain(uint32_t domain, Datum value) override;
+  Task<SqlStatus> CheckDomain(DeclaredType type, Datum value) override;
   plpgsql::Cursors& cursors() override { return runner_.cursors_.running(); }
   SqlStatus CheckTypes(const plpgsql::Rows& rows) override;
   std::shared_ptr<const RowWatch> WatchRows() override {

@@ -8,6 +8,7 @@
 #include "sql/catalog/access/role_rules.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/plpgsql/domain_checks.h"
 #include "sql/routines/routine_call.h"
 #include "sql/routines/table_use.h"
 #include "sql/schema/routine/routine_body.h"
@@ -157,6 +158,16 @@ static bool IsWholeResult(const plpgsql::RowShape& query, const plpgsql::ResultS
   return result.row == nullptr || result.row->types != query.types;
 }
 
+static SqlError InSqlFunction(SqlError error, const std::string& name, size_t statement) {
+  // Its own line says more than that of the statement.
+  const size_t line = error.context.rfind("SQL statement \"");
+  if (line != std::string::npos) error.context.resize(line == 0 ? 0 : line - 1);
+  error.context +=
+      (error.context.empty() ? "" : "\n") + ("SQL function \"" + name.substr(0, name.find('(')) +
+                                             "\" statement " + std::to_string(statement));
+  return error;
+}
+
 // A function in SQL: its last statement gives what it gives.
 static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, RoutineCall* host,
                                      RowBuffer* out, bool* has_null_rows) {
@@ -167,16 +178,8 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
     const int64_t most = last && !result->returns_set && !result->is_void ? 1 : 0;
     SqlResult<plpgsql::Rows> given = co_await host->Run(&statement, frame, most);
     if (!given.has_value()) {
-      SqlError error = std::move(given).error();
-      const std::string& name = compiled->name;
       const size_t number = static_cast<size_t>(&statement - compiled->statements.data()) + 1;
-      // Its own line says more than that of the statement.
-      const size_t line = error.context.rfind("SQL statement \"");
-      if (line != std::string::npos) error.context.resize(line == 0 ? 0 : line - 1);
-      error.context += (error.context.empty() ? "" : "\n") +
-                       ("SQL function \"" + name.substr(0, name.find('(')) + "\" statement " +
-                        std::to_string(number));
-      co_return error;
+      co_return InSqlFunction(std::move(given).error(), compiled->name, number);
     }
     rows = *std::move(given);
   }
@@ -201,17 +204,26 @@ static Task<SqlStatus> RunStatements(CompiledRoutine* compiled, Frame* frame, Ro
       continue;
     }
     if (!compiled->gives.is_row) {
-      CO_ASSIGN_OR_RETURN(Datum value, plpgsql::Convert({rows.shape->types[0], row[0]},
-                                                        result->type, host->settings()));
-
+      const bool are_fields = row.size() > 1 && IsComposite(result->type.id);
+      const Value given =
+          are_fields ? RecordOf(rows.shape, row) : Value{rows.shape->types[0], row[0]};
+      CO_ASSIGN_OR_RETURN(Datum value, plpgsql::Convert(given, result->type, host->settings()));
+      if (plpgsql::HasDomain(DeclaredType{result->type}, host->settings())) {
+        CO_RETURN_IF_ERROR(
+            co_await plpgsql::CheckConverted({given.type}, {result->type}, value, host));
+      }
       CO_RETURN_IF_ERROR(out->Add(Row{std::move(value)}));
       continue;
     }
     if (whole) {
-      CO_RETURN_IF_ERROR(
-          plpgsql::Assign(&slot, {rows.shape->types[0], std::move(row[0])}, host->settings()));
+      Value value{rows.shape->types[0], std::move(row[0])};
+      CO_RETURN_IF_ERROR(co_await plpgsql::AssignChecked(&slot, std::move(value), host));
     } else {
       CO_RETURN_IF_ERROR(plpgsql::AssignRow(&slot, rows.shape, std::move(row), host->settings()));
+      if (plpgsql::HasDomain(slot, host->settings())) {
+        CO_RETURN_IF_ERROR(co_await plpgsql::CheckConvertedRow(rows.shape->declared, slot.shape,
+                                                               &slot.values, host));
+      }
     }
     if (slot.is_null() && !result->returns_set) continue;
     if (slot.is_null()) *has_null_rows = true;
@@ -265,7 +277,7 @@ Task<SqlStatus> RoutineRunner::InvokeBody(CompiledRoutine* compiled, Frame* fram
   Slot slot;
   slot.is_row = slot.declared = true;
   slot.shape = result->row;
-  CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(out->value), host.settings()));
+  CO_RETURN_IF_ERROR(co_await plpgsql::AssignChecked(&slot, std::move(out->value), &host));
   CO_RETURN_IF_ERROR(out->rows.Add(std::move(slot.values)));
   co_return SqlStatus();
 }
@@ -303,22 +315,24 @@ static bool ReturnsDomain(const CompiledRoutine& compiled) {
 static Task<SqlStatus> CheckResultDomains(const CompiledRoutine* compiled, const RowBuffer* rows,
                                           RoutineCall* host) {
   const plpgsql::ResultSpec& result = compiled->result;
+  const DeclaredType type{result.type, result.domain};
   for (size_t next = 0; next < rows->size();) {
     CO_ASSIGN_OR_RETURN(const std::vector<Row> chunk, rows->GetChunk(&next));
     for (const Row& row : chunk) {
       if (result.out.empty()) {
         Datum value = result.row == nullptr ? row[0] : RecordOf(result.row, row).value;
-        CO_RETURN_IF_ERROR(co_await host->CheckDomain(result.domain, std::move(value)));
+        CO_RETURN_IF_ERROR(co_await host->CheckDomain(type, std::move(value)));
       }
       for (size_t i = 0; i < std::min(result.out.size(), row.size()); ++i) {
-        const uint32_t domain = compiled->parameters[static_cast<size_t>(result.out[i])].domain;
-        if (domain != 0) CO_RETURN_IF_ERROR(co_await host->CheckDomain(domain, row[i]));
+        const Slot& output = compiled->parameters[static_cast<size_t>(result.out[i])];
+        if (output.domain == 0) continue;
+        CO_RETURN_IF_ERROR(co_await host->CheckDomain(output.declared_type(), row[i]));
       }
     }
   }
   // A row that is NULL is not in the buffer.
   if (!rows->empty() || result.returns_set || !compiled->routine.plpgsql) co_return SqlStatus();
-  co_return co_await host->CheckDomain(result.domain, Datum::Null());
+  co_return co_await host->CheckDomain(type, Datum::Null());
 }
 
 // The function's first change would read the open cursors ahead, and their code would then be
@@ -470,12 +484,13 @@ Task<SqlResult<RoutineRunner::Output>> RoutineRunner::CallWith(const Expr* call,
     slot.Collate(frame.collation);
     if (output || next >= args.size()) continue;
     Value value{call->args[next]->type, std::move(args[next])};
+    const bool is_checked = call->args[next]->domain == slot.domain;
     ++next;
     if (routine.parameters[i].mode == 'o') continue;
     CO_RETURN_IF_ERROR(plpgsql::Assign(&slot, std::move(value), state_.format()));
-    if (slot.domain == 0) continue;
+    if (slot.domain == 0 || is_checked) continue;
     RoutineCall host(this, compiled->get(), nullptr);
-    SqlStatus checked = co_await host.CheckDomain(slot.domain, slot.Whole().value);
+    SqlStatus checked = co_await host.CheckDomain(slot.declared_type(), slot.Whole().value);
     CO_RETURN_IF_ERROR(checked);
   }
   frame.slots.resize((*compiled)->function.variables.size());

@@ -412,14 +412,10 @@ Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan, SchemaCon
 
 Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,
                               SchemaContext* context) {
-  TableDescriptor only_one = *table;
-  for (ColumnDescriptor& column : only_one.columns) {
-    if (column.id != column_id) column.domain = 0;
-  }
+  const ColumnFilter is_it = [&](const ColumnDescriptor& column) { return column.id == column_id; };
   std::vector<CheckConstraint> checks;
   BindCondition condition = [&]() -> SqlResult<ExprPtr> {
-    checks.clear();
-    RETURN_IF_ERROR(AddDomainChecks(only_one, context->view, &checks));
+    ASSIGN_OR_RETURN(checks, DomainChecksOf(*table, is_it, context->view));
     return checks.empty() ? nullptr : checks[0].predicate;
   };
   std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(checks[0].name, *table); };

@@ -600,10 +600,10 @@ Task<SqlStatus> DropWithDependents(std::vector<Relation> relations, std::string 
   for (const Relation& relation : relations) {
     if (const CollationPtr collation = AsCollation(relation)) rules.insert(collation->rules);
   }
-  SqlStatus dropped = co_await Drop(std::move(relations), std::move(what), behavior, nullptr, 0, {},
+  SqlStatus dropped = co_await Drop(std::move(relations), what, behavior, nullptr, 0, {},
                                     std::move(inside), context);
   CO_RETURN_IF_ERROR(dropped);
-  co_return co_await WarnOfUnnamedRules(std::move(rules), context);
+  co_return co_await CheckRulesKeepName(std::move(rules), std::move(what), behavior, context);
 }
 
 Task<SqlStatus> DropReferencesWithoutIndex(const TableDescriptor* without, TableDescriptor* table,

@@ -144,8 +144,9 @@ bool ArgumentsFit(std::span<const TypeId> arguments, std::span<const TypeId> par
 class OverloadChooser {
  public:
   OverloadChooser(std::span<const TypeId> arguments,
-                  std::span<const std::span<const TypeId>> candidates)
-      : arguments_(arguments), candidates_(candidates) {}
+                  std::span<const std::span<const TypeId>> candidates,
+                  const OverloadDomains& domains)
+      : arguments_(arguments), candidates_(candidates), domains_(domains) {}
 
   OverloadResult Run() {
     if (const auto exact = FindExact(arguments_)) return {OverloadOutcome::kFound, *exact};
@@ -167,10 +168,29 @@ class OverloadChooser {
   }
 
  private:
+  uint32_t DomainOfParameter(size_t candidate, size_t i) const {
+    if (candidate >= domains_.candidates.size()) return 0;
+    return i < domains_.candidates[candidate].size() ? domains_.candidates[candidate][i] : 0;
+  }
+
+  bool HasDomainsOfArguments(size_t candidate) const {
+    for (size_t i = 0; i < arguments_.size(); ++i) {
+      const uint32_t given = i < domains_.arguments.size() ? domains_.arguments[i] : 0;
+      if (given != DomainOfParameter(candidate, i)) return false;
+    }
+    return true;
+  }
+
+  // A domain is never a preferred type.
+  bool TakesPreferred(size_t candidate, size_t i) const {
+    return IsPreferred(candidates_[candidate][i]) && DomainOfParameter(candidate, i) == 0;
+  }
+
   std::optional<size_t> FindExact(std::span<const TypeId> arguments) const {
     for (size_t i = 0; i < candidates_.size(); ++i) {
       if (candidates_[i].size() == arguments.size() &&
-          std::equal(arguments.begin(), arguments.end(), candidates_[i].begin())) {
+          std::equal(arguments.begin(), arguments.end(), candidates_[i].begin()) &&
+          HasDomainsOfArguments(i)) {
         return i;
       }
     }
@@ -184,7 +204,8 @@ class OverloadChooser {
     for (const size_t candidate : left_) {
       int count = 0;
       for (size_t i = 0; i < arguments_.size(); ++i) {
-        count += match(arguments_[i], candidates_[candidate][i]);
+        count +=
+            DomainOfParameter(candidate, i) == 0 && match(arguments_[i], candidates_[candidate][i]);
       }
       if (count > best_count) best.clear();
       if (count >= best_count) best.push_back(candidate);
@@ -215,13 +236,13 @@ class OverloadChooser {
         const TypeCategory category = CategoryOf(parameter);
         if (first) {
           categories[i] = category;
-          wants_preferred[i] = IsPreferred(parameter);
+          wants_preferred[i] = TakesPreferred(candidate, i);
           first = false;
         } else if (category == categories[i]) {
-          wants_preferred[i] = wants_preferred[i] || IsPreferred(parameter);
+          wants_preferred[i] = wants_preferred[i] || TakesPreferred(candidate, i);
         } else if (category == TypeCategory::kString) {
           categories[i] = category;
-          wants_preferred[i] = IsPreferred(parameter);
+          wants_preferred[i] = TakesPreferred(candidate, i);
           conflict = false;
         } else if (categories[i] != TypeCategory::kString) {
           conflict = true;
@@ -236,7 +257,7 @@ class OverloadChooser {
         if (arguments_[i] != TypeId::kUnknown) continue;
         const TypeId parameter = candidates_[candidate][i];
         keep = CategoryOf(parameter) == categories[i] &&
-               (!wants_preferred[i] || IsPreferred(parameter));
+               (!wants_preferred[i] || TakesPreferred(candidate, i));
       }
       if (keep) kept.push_back(candidate);
     }
@@ -266,6 +287,7 @@ class OverloadChooser {
 
   std::span<const TypeId> arguments_;
   std::span<const std::span<const TypeId>> candidates_;
+  const OverloadDomains& domains_;
   std::vector<size_t> left_;
 };
 
@@ -361,9 +383,11 @@ SqlResult<Type> CommonType(std::span<const Type> types, std::string_view constru
 }
 
 OverloadResult ResolveOverload(std::span<const TypeId> arguments,
-                               std::span<const std::span<const TypeId>> candidates) {
-  if (AnyCollated(arguments)) return ResolveOverload(WithoutCollations(arguments), candidates);
-  return OverloadChooser(arguments, candidates).Run();
+                               std::span<const std::span<const TypeId>> candidates,
+                               const OverloadDomains& domains) {
+  if (AnyCollated(arguments))
+    return ResolveOverload(WithoutCollations(arguments), candidates, domains);
+  return OverloadChooser(arguments, candidates, domains).Run();
 }
 
 OverloadResult ResolveOperator(std::span<const TypeId> arguments,

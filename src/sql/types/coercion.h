@@ -36,10 +36,18 @@ struct OverloadResult {
   size_t index = 0;  // into the candidates, when kFound
 };
 
+// The domains of a call's arguments, and of each candidate's parameters. Missing ones count as 0.
+struct OverloadDomains {
+  std::vector<uint32_t> arguments;
+  std::vector<std::span<const uint32_t>> candidates;
+};
+
 // Chooses among `candidates` (parameter lists as long as `arguments`) for a call with arguments of
-// the given types: the exact match, else the steps of func_select_candidate.
+// the given types: the exact match, else the steps of func_select_candidate. Only the exact match
+// sees the domains of the arguments.
 OverloadResult ResolveOverload(std::span<const TypeId> arguments,
-                               std::span<const std::span<const TypeId>> candidates);
+                               std::span<const std::span<const TypeId>> candidates,
+                               const OverloadDomains& domains = {});
 
 // The same for operators: an unknown operand of a binary operator is first tried as the type of the
 // other operand. A prefix operator has one argument.

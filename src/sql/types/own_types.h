@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/types/declared_type.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -33,7 +34,10 @@ struct EnumLabel {
 struct TypeField {
   std::string name;
   Type type;
-  uint32_t domain = 0;  // as ColumnDescriptor::domain
+  uint32_t domain = 0;     // as ColumnDescriptor::domain
+  uint32_t collation = 0;  // Not stored: of the column, in the row type of a table.
+
+  DeclaredType declared() const { return {type, domain, collation}; }
   friend bool operator==(const TypeField&, const TypeField&) = default;
 };
 

@@ -142,7 +142,7 @@ def for_errors(step: Step, steno: Answer, peer: Answer) -> str:
         return "PostgreSQL attaches a list with NULL although the default partition has its other values"
     if not steno.state and peer.message.startswith("value for domain") and (
             _may_write_no_row(step, steno) or _may_leave_parameter_unused(step)):
-        return "a column's domain is checked only if a row is written"
+        return "PostgreSQL checks a parameter or constant against its domain even if no row needs it"
     if step.protocol == Protocol.RESUME and set(states) == {"34000", "25P02"}:
         return "only one server opened the portal before the transaction failed"
     if step.protocol == Protocol.RESUME and states in (("25P02", ""), ("34000", "")) and not peer.results:
@@ -329,8 +329,4 @@ def by_script(step: Step, steno: Answer, peer: Answer, script: list[str], in_blo
         return "only its owner can write to a view with a correlated subquery"
     if _checks_before_action(steno, peer, script):
         return "foreign key actions run before all checks"
-    if not steno.state and peer.message.startswith("value for domain") and any(
-            re.search(rf"\b{table}\b", str(step.statement))
-            for table in _tables_with_before_triggers("\n".join(script))):
-        return "a column's domain is checked after the BEFORE triggers"
     return ""

@@ -7,7 +7,6 @@ AVOIDED: dict[str, str] = {
     "correlated-view": "only its owner can write to a view with a correlated subquery (55000)",
     "empty-jsonb-array": "'[]'::jsonb sorts above scalars; PostgreSQL sorts it below them",
     "generated-scale": "any UPDATE computes a generated column again, which shows once it has another scale",
-    "instead-of-domain": "a view with an INSTEAD OF trigger does not check the domains of its columns",
     "view-generated-default": "UPDATE of a view accepts DEFAULT for a generated column; PostgreSQL fails",
 }
 

@@ -36,8 +36,7 @@ def _before_row(c: Context, table: Relation, scope: Scope) -> Node:
 
 
 def create_trigger(c: Context) -> Iterator[Step]:
-    views = [view for view in c.schema.views if view.kind == "v" and (
-        c.allows("instead-of-domain") or all(column.declared != "bounded" for column in view.columns))]
+    views = [view for view in c.schema.views if view.kind == "v"]
     on_view = bool(views) and c.chance(0.15) and not c.has_barrier_over_view
     c.has_instead_trigger |= on_view
     table = c.pick(views if on_view else c.schema.short_tables)

@@ -234,7 +234,13 @@ class Gatherer {
     const TableDescriptor& table = *child;
     ChangedTable* const changed = &out_->tables[table.id];
     changed->table = child;
-    ASSIGN_OR_RETURN(changed->rules, RulesOf(table, &view_));
+    std::set<std::string> assigned;
+    for (const Constraint& constraint : table.constraints) {
+      if (!IsForeign(constraint)) continue;
+      for (const int ordinal : OrdinalsOf(table, constraint.column_ids))
+        assigned.insert(table.columns[static_cast<size_t>(ordinal)].name);
+    }
+    ASSIGN_OR_RETURN(changed->rules, RulesOf(table, assigned, &view_));
     const bool sets_default = std::ranges::any_of(table.constraints, [](const Constraint& c) {
       return IsForeign(c) && (c.on_delete == 'd' || c.on_update == 'd');
     });

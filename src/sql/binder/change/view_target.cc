@@ -361,6 +361,7 @@ TablePtr TableOfView(const ViewDescriptor& view) {
     out.id = static_cast<uint32_t>(table->columns.size());
     out.name = column.name;
     out.type = column.type;
+    out.domain = column.domain;
     out.default_expr = column.default_expr;
   }
   return table;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sql/binder/stored/name_log.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/types/errors.h"
@@ -98,7 +99,69 @@ bool ReadsRules(const FunctionDef& function) {
   return !function.is_operator && std::ranges::count(kNames, function.name) != 0;
 }
 
+// Returns the place of the argument whose declared "C" decides for a call, if there is one.
+SqlResult<std::optional<size_t>> FindDeclaredC(const BindContext& context, const ExprList& args) {
+  std::optional<size_t> place;
+  uint32_t oid = 0;
+  for (size_t i = 0; i < args.size(); ++i) {
+    const ExprCollation one = CollationOfExpr(*args[i]);
+    if (IsCollated(args[i]->type.id) || one.strength == ExprCollation::Strength::kExplicit)
+      return std::optional<size_t>();
+    if (place.has_value() || one.oid == 0 || one.oid == kDefaultCollationOid) continue;
+    place = i;
+    oid = one.oid;
+  }
+  Collation rules = Collation::kDefault;
+  if (const NamedCollation* const known = FindNamedCollation(oid)) {
+    rules = known->rules;
+  } else if (oid >= kFirstUserId && context.view != nullptr) {
+    ASSIGN_OR_RETURN(const Relation own, context.view->FindRelation(oid));
+    if (const CollationPtr collation = AsCollation(own)) rules = collation->rules;
+  }
+  return rules == kCCollation ? place : std::nullopt;
+}
+
+bool IsDefinition(const BindContext& context) {
+  return context.mode.prints() || context.names != nullptr;
+}
+
 }  // namespace
+
+FoundCollation DefaultCollation(const CatalogView* /*view*/) {
+  return {kDefaultCollationOid, Collation::kDefault};
+}
+
+SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* written,
+                             ExprList* args) {
+  if (context.mode.in_stored_text || written == nullptr || written->args.size() != args->size())
+    return {};
+  ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
+  if (!place.has_value()) return {};
+  ExprPtr& arg = (*args)[*place];
+  auto collated =
+      std::make_shared<Expr>(*MakeCollate(arg, kCCollationOid, kCCollation, arg->position));
+  collated->implicit = !IsDefinition(context);
+  arg = std::move(collated);
+  if (context.names != nullptr) context.names->collated_as_c.insert(&written->args[*place].value);
+  return {};
+}
+
+SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function, Collation rules,
+                              ExprList* args) {
+  // Stored text has no form for it.
+  if (context.mode.in_stored_text || IsDefinition(context) || SearchOf(function) != "ILIKE")
+    return {};
+  ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
+  if (rules == kCCollation || place.has_value())
+    args->back() = WithRules(args->back(), kCCollation);
+  return {};
+}
+
+ExprPtr WithoutDeclaredRules(ExprPtr arg) {
+  if (IsCollated(arg->type.id) || CollationOfExpr(*arg).oid == 0) return arg;
+  const DeclaredType type{arg->type, arg->domain, kDefaultCollationOid};
+  return DeclaredAs(std::move(arg), type);
+}
 
 SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* view) {
   const std::string schema = name.size() > 1 ? name[name.size() - 2] : "";
@@ -115,7 +178,10 @@ SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* vie
   ASSIGN_OR_RETURN(const SchemaEntry found,
                    Resolver(view).Find(NameKind::kCollation, schema, CollationKey(name.back())));
   if (!found.exists()) return NoCollation(name);
-  if (!found.object.has_value()) return FoundCollation{known->oid, known->rules};
+  if (!found.object.has_value()) {
+    if (known->oid == kDefaultCollationOid) return DefaultCollation(view);
+    return FoundCollation{known->oid, known->rules};
+  }
   const CollationPtr own = AsCollation(*found.object);
   return FoundCollation{own->id, own->rules};
 }
@@ -145,7 +211,10 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
     return errors::FeatureNotSupported("nondeterministic collations are not supported for " +
                                        std::string(search));
   }
-  if (search == "ILIKE" && !ComparesBytes(rules)) args->back() = WithRules(args->back(), rules);
+  if (search == "ILIKE") {
+    // Whether "C" counts is left to ApplyRulesOfPattern.
+    args->back() = WithRules(args->back(), ComparesBytes(rules) ? Collation::kDefault : rules);
+  }
   call->result = ResultBy(rules, call->result);
   return {};
 }
@@ -153,6 +222,20 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
 TypeId ResultBy(Collation rules, TypeId result) {
   return rules != Collation::kDefault && IsCollatable(result) ? WithCollation(result, rules)
                                                               : result;
+}
+
+SqlResult<bool> HasCollationsOf(const ast::OnConflict& conflict, const TableDescriptor& table,
+                                const IndexDescriptor& index, CatalogView* view) {
+  for (const ast::OnConflict::ArbiterItem& item : conflict.arbiter) {
+    if (item.collation.empty() || item.expr->is_stored) continue;
+    ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(item.collation, view));
+    const auto has_rules = [&](const IndexColumn& part) {
+      const Type type = table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type;
+      return RulesOfKeys(CollationOf(type.id)) == RulesOfKeys(found.rules);
+    };
+    if (std::ranges::none_of(index.columns, has_rules)) return false;
+  }
+  return true;
 }
 
 }  // namespace steno::sql

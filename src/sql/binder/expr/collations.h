@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "sql/binder/bind_context.h"
 #include "sql/catalog/catalog_view.h"
 #include "sql/expr/expr.h"
 #include "sql/expr/function.h"
@@ -16,6 +17,9 @@ struct FoundCollation {
   DescriptorId oid = 0;  // in pg_collation
   Collation rules = Collation::kDefault;
 };
+// The collation of a text that declares none, and the meaning of COLLATE "default".
+FoundCollation DefaultCollation(const CatalogView* view);
+
 // 42704 `collation "x" for encoding "UTF8" does not exist`. `view`: null where only the system's
 // collations can be named, and those of stored expressions.
 SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* view);
@@ -27,5 +31,20 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args);
 
 // The same of the result alone, for aggregates and window functions.
 TypeId ResultBy(Collation rules, TypeId result);
+
+// A column with COLLATE "C" has the type of one without, since both sort by bytes. They differ in
+// the case of letters, so a call that may change it gets the rules in the type of an argument. In a
+// definition that is written as a COLLATE, because stored text does not see the column's.
+SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* written,
+                             ExprList* args);
+// The same for ILIKE and regular expressions, after ApplyRules. Does nothing for other functions.
+SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function, Collation rules,
+                              ExprList* args);
+// Returns the argument of a call in stored text, so that an inlined body does not see its "C".
+ExprPtr WithoutDeclaredRules(ExprPtr arg);
+
+// Whether the index has the rules that the items of the conflict target name with COLLATE.
+SqlResult<bool> HasCollationsOf(const ast::OnConflict& conflict, const TableDescriptor& table,
+                                const IndexDescriptor& index, CatalogView* view);
 
 }  // namespace steno::sql

@@ -4,12 +4,14 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
+#include "sql/types/missing_types.h"
 #include "sql/types/own_types.h"
 
 namespace steno::sql {
@@ -83,12 +85,12 @@ SqlResult<ExprPtr> WithOwnChecks(ExprPtr value, const TypeDescriptor& domain, Ca
   return Case(std::move(branches), type, /*has_operand=*/true);
 }
 
+// Returns null if it has been dropped, as the domain of a view's column may be.
 SqlResult<TypePtr> TypeWithId(DescriptorId id, CatalogView* view) {
   TypePtr type = view->KnownType(id);
   if (type == nullptr) {
     ASSIGN_OR_RETURN(type, view->FindType(id));
   }
-  if (type == nullptr) return errors::UndefinedType(std::to_string(id));
   return type;
 }
 
@@ -98,7 +100,7 @@ SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView
 SqlResult<DescriptorId> DomainOfElements(DescriptorId domain, CatalogView* view) {
   while (domain != 0 && !IsDomainArray(domain)) {
     ASSIGN_OR_RETURN(const TypePtr type, TypeWithId(domain, view));
-    domain = type->base_domain;
+    domain = type == nullptr ? 0 : type->base_domain;
   }
   return StoredDomainOf(domain);
 }
@@ -112,12 +114,16 @@ SqlResult<ExprPtr> WithChecksOfParts(ExprPtr value, DescriptorId domain, Catalog
     if (checked != part) args.push_back(std::move(checked));
     return {};
   };
+  TypePtr row;
+  if (const TypeId item = IsTrueArray(type.id) ? ElementOf(type.id) : type.id; IsComposite(item)) {
+    ASSIGN_OR_RETURN(row, TypeWithId(static_cast<DescriptorId>(EnumOf(item)), view));
+    // A client can give any OID as the type of a parameter.
+    if (row == nullptr) return UnknownTypeOid(static_cast<uint32_t>(type.id));
+  }
   if (IsTrueArray(type.id)) {
     ASSIGN_OR_RETURN(const DescriptorId of, DomainOfElements(domain, view));
     RETURN_IF_ERROR(add(MakeCaseTest({ElementOf(type.id), type.typmod}), of));
-  } else if (IsComposite(type.id)) {
-    ASSIGN_OR_RETURN(const TypePtr row,
-                     TypeWithId(static_cast<DescriptorId>(EnumOf(type.id)), view));
+  } else if (row != nullptr) {
     for (size_t i = 0; i < row->fields.size(); ++i) {
       auto field = std::make_shared<Expr>();
       field->kind = ExprKind::kField;
@@ -139,6 +145,7 @@ SqlResult<ExprPtr> WithAllChecks(ExprPtr value, DescriptorId domain, CatalogView
   ASSIGN_OR_RETURN(value, WithChecksOfParts(std::move(value), domain, view));
   if (domain == 0) return value;
   ASSIGN_OR_RETURN(const TypePtr type, TypeWithId(domain, view));
+  if (type == nullptr) return value;
   return WithOwnChecks(std::move(value), *type, view);
 }
 
@@ -156,8 +163,41 @@ bool HasCaseWithOperand(const Expr& check) {
   return AnyNode(check, [](const Expr& node) { return node.kind == ExprKind::kCase && node.flag; });
 }
 
-std::string NameOfCast(const TypeDescriptor& domain) {
-  return TypeMarker(TypeId{StoredDomainOf(domain.id)}) + (IsDomainArray(domain.id) ? "[]" : "");
+std::string NameOfCast(DescriptorId domain) {
+  return TypeMarker(TypeId{StoredDomainOf(domain)}) + (IsDomainArray(domain) ? "[]" : "");
+}
+
+// Returns the checks with `value` in the place of what they were built for.
+ExprPtr ChecksAround(const ExprPtr& checks, const ExprPtr& value) {
+  if (checks->args.empty()) return value;
+  auto out = std::make_shared<Expr>(*checks);
+  out->type = value->type;
+  out->args[0] = ChecksAround(checks->args[0], value);
+  return out;
+}
+
+// The checks are bound once for a statement, which may coerce thousands of values.
+SqlResult<ExprPtr> CheckedIn(BindContext& context, const ExprPtr& value, DescriptorId domain) {
+  const std::pair key(domain, value->type.id);
+  if (!context.domain_checks.contains(key)) {
+    ASSIGN_OR_RETURN(ExprPtr checks,
+                     WithAllChecks(MakeNull(Type{key.second}), domain, context.view));
+    context.domain_checks.emplace(key, std::move(checks));
+  }
+  const ExprPtr checks = context.domain_checks.at(key);
+  if (checks->args.empty()) return value;
+  context.traits.Add(LookupsOf(*checks));
+  auto checked = std::make_shared<Expr>(*ChecksAround(checks, value));
+  checked->position = value->position;
+  checked->collation = DeclaredTypeOf(*value).collation;
+  // So that it prints as the cast that it is.
+  if (domain != 0) checked->name = NameOfCast(domain);
+  return CheckedEarly(value, std::move(checked), *context.settings);
+}
+
+// The checks of a domain include those of its fields, which must not run twice.
+ExprPtr WithoutFieldChecks(const ExprPtr& value) {
+  return value->kind == ExprKind::kCheckParts && value->name.empty() ? value->args[0] : value;
 }
 
 }  // namespace
@@ -201,53 +241,75 @@ SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescrip
   return RemapColumns(bound, [&](int) { return ordinal; });
 }
 
-SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
-                                const FormatSettings& settings, CatalogView* view) {
-  ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, domain.id, view));
-  if (checked != value) {
-    // So that it prints as the cast that it is.
-    auto named = std::make_shared<Expr>(*checked);
-    named->name = NameOfCast(domain);
-    checked = std::move(named);
-  }
+SqlResult<ExprPtr> CheckedValue(ExprPtr value, DescriptorId domain, const FormatSettings& settings,
+                                CatalogView* view) {
+  ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, domain, view));
   return CheckedEarly(std::move(value), std::move(checked), settings);
+}
+
+SqlResult<ExprPtr> CoerceToDomain(BindContext& context, ExprPtr value, const DeclaredType& target) {
+  // Input functions make composite values without checks, so their fields do not count as checked.
+  const bool has_domain = value->domain == target.domain && value->kind != ExprKind::kField;
+  if (target.domain != 0 && has_domain) return value;
+  if (target.domain == 0) return CheckedFields(context, WithoutFieldChecks(value));
+  if (context.view == nullptr) return errors::UndefinedType(std::to_string(target.domain));
+  ASSIGN_OR_RETURN(value, CheckedIn(context, WithoutFieldChecks(value), target.domain));
+  return WithDomain(std::move(value), target.domain);
+}
+
+SqlResult<ExprPtr> CoerceToColumn(BindContext& context, ExprPtr value,
+                                  const ColumnDescriptor& column) {
+  if (column.computed) return value;
+  if (value->domain != 0) {
+    const bool is_stored =
+        value->kind == ExprKind::kColumn && context.columns.Get(value->index).table_id != 0;
+    const bool is_check = (value->kind == ExprKind::kCase || value->kind == ExprKind::kCheckParts) &&
+                          value->name == NameOfCast(value->domain);
+    if (!is_stored && !is_check) value = WithDomain(std::move(value), 0);
+  }
+  return CoerceToDomain(context, std::move(value), column.declared());
 }
 
 SqlResult<ExprPtr> CastToDomain(BindContext& context, const ExprPtr& value,
                                 const TypeDescriptor& domain) {
-  ASSIGN_OR_RETURN(ExprPtr checked, CheckedValue(value, domain, *context.settings, context.view));
-  if (checked != value) context.traits.Add(LookupsOf(*checked));
-  if (checked != value || !context.mode.prints()) return checked;
+  const ExprPtr& plain = WithoutFieldChecks(value);
+  ASSIGN_OR_RETURN(ExprPtr checked, CheckedIn(context, plain, domain.id));
+  if (checked != plain || !context.mode.prints()) return WithDomain(std::move(checked), domain.id);
   auto cast = std::make_shared<Expr>();
   cast->kind = ExprKind::kCheckParts;
-  cast->type = value->type;
-  cast->args = {value};
-  cast->name = NameOfCast(domain);
+  cast->type = plain->type;
+  cast->domain = domain.id;
+  cast->args = {plain};
+  cast->name = NameOfCast(domain.id);
   return ExprPtr(std::move(cast));
 }
 
 SqlResult<ExprPtr> CheckedFields(BindContext& context, ExprPtr value) {
-  if (context.view == nullptr || !IsOwnType(value->type.id)) return value;
-  ASSIGN_OR_RETURN(ExprPtr checked, WithChecksOfParts(value, 0, context.view));
-  if (checked != value) context.traits.Add(LookupsOf(*checked));
-  return CheckedEarly(std::move(value), std::move(checked), *context.settings);
+  const bool runs = context.view != nullptr && context.log == nullptr && !context.mode.prints();
+  if (!runs || !IsOwnType(value->type.id) || IsNullConstant(*value)) return value;
+  return CheckedIn(context, value, 0);
 }
 
-SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,
-                          std::vector<CheckConstraint>* checks) {
+ExprPtr AsCondition(ExprPtr checked) {
+  return Case({MakeIsNull(std::move(checked)), MakeBool(true), MakeBool(true)}, kCheckType,
+              /*has_operand=*/false);
+}
+
+SqlResult<std::vector<CheckConstraint>> DomainChecksOf(const TableDescriptor& table,
+                                                       const ColumnFilter& is_chosen,
+                                                       CatalogView* view) {
+  std::vector<CheckConstraint> checks;
   for (size_t i = 0; i < table.columns.size(); ++i) {
     const ColumnDescriptor& column = table.columns[i];
     if (column.domain == 0 && (view == nullptr || !IsOwnType(column.type.id))) continue;
+    if (column.hidden || !is_chosen(column)) continue;
     if (view == nullptr) return errors::UndefinedType(std::to_string(column.domain));
     const ExprPtr value = MakeColumn(static_cast<int>(i), column.type, column.name);
     ASSIGN_OR_RETURN(ExprPtr checked, WithAllChecks(value, column.domain, view));
-    if (checked == value) continue;
     // It fails by itself, so that the constraint's name does not show.
-    checks->push_back(
-        {column.name, Case({MakeIsNull(std::move(checked)), MakeBool(true), MakeBool(true)},
-                           kCheckType, /*has_operand=*/false)});
+    if (checked != value) checks.push_back({column.name, AsCondition(std::move(checked))});
   }
-  return {};
+  return checks;
 }
 
 ColumnDescriptor WithDomainDefault(const ColumnDescriptor& column, const CatalogView* view) {

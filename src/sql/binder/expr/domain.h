@@ -1,9 +1,10 @@
-// Domains: a value of one has the type that the domain is based on, and a rule to hold. Expressions
-// know only the type; the rule is tested where a cast makes a value of the domain, and where rows
-// are written. Internal to the module but for BindDomainCheck.
+// Domains: a value of one has the type that the domain is based on, and constraints. These are
+// checked where a value is coerced to the domain (ADR 43).
 #pragma once
 
+#include <functional>
 #include <string>
+#include <vector>
 
 #include "sql/binder/bind_context.h"
 #include "sql/catalog/catalog_view.h"
@@ -20,22 +21,36 @@ TableDescriptor ValueTable(Type base);
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
                           CatalogView* view, StoredSql* text);
 
-// The value, once it was found to be one of the domain; else it fails with 23514 or 23502.
-SqlResult<ExprPtr> CheckedValue(ExprPtr value, const TypeDescriptor& domain,
-                                const FormatSettings& settings, CatalogView* view);
+// Returns the value, which fails with 23514 or 23502 unless it and its parts satisfy their domains.
+// `domain` is 0 if only parts have one.
+SqlResult<ExprPtr> CheckedValue(ExprPtr value, DescriptorId domain, const FormatSettings& settings,
+                                CatalogView* view);
+
+// The last step of a coercion to `target`. Checks a value that lacks its domain, and the fields of
+// any composite value. REQUIRES: the value has the base type.
+SqlResult<ExprPtr> CoerceToDomain(BindContext& context, ExprPtr value, const DeclaredType& target);
+
+// The same for a value that is written to a table. Only one that a table has, or that has just been
+// checked, is trusted: no mistake about another's domain may reach the stored data.
+SqlResult<ExprPtr> CoerceToColumn(BindContext& context, ExprPtr value,
+                                  const ColumnDescriptor& column);
 
 // The same for a written cast. A stored expression keeps it even if there is nothing to check, so
 // that it depends on the domain, and obeys later constraints.
 SqlResult<ExprPtr> CastToDomain(BindContext& context, const ExprPtr& value,
                                 const TypeDescriptor& domain);
 
-// The same for the domains of the fields in a composite value, or in an array of such values.
+// Checks the domains of the fields in a composite value, or in an array of such values.
 SqlResult<ExprPtr> CheckedFields(BindContext& context, ExprPtr value);
 
-// What rows of the table have to hold for the domains of their columns, over ordinals. The domains
-// are known to `view`.
-SqlStatus AddDomainChecks(const TableDescriptor& table, CatalogView* view,
-                          std::vector<CheckConstraint>* checks);
+// Returns a condition that is true unless evaluating `checked` fails.
+ExprPtr AsCondition(ExprPtr checked);
+
+// For rows that no coercion has made: the checks of the chosen columns, over ordinals.
+using ColumnFilter = std::function<bool(const ColumnDescriptor&)>;
+SqlResult<std::vector<CheckConstraint>> DomainChecksOf(const TableDescriptor& table,
+                                                       const ColumnFilter& is_chosen,
+                                                       CatalogView* view);
 // One of the domain's checks alone, over ordinals.
 SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescriptor::Check& check,
                                  int ordinal, CatalogView* view);

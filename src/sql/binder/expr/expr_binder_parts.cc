@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/known_row.h"
 #include "sql/binder/expr_binder.h"
@@ -53,13 +54,6 @@ ExprPtr NamedRow(ExprList fields, std::vector<Datum> names, int position,
   auto row = std::make_shared<Expr>(*Node(ExprKind::kRow, type, std::move(fields), position));
   row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
   return row;
-}
-
-ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, Type type, int position) {
-  auto field = std::make_shared<Expr>(*Node(ExprKind::kField, type, {row}, position));
-  field->index = static_cast<int>(i);
-  field->name = name;
-  return field;
 }
 
 // 54001 if the copies of `e` in all fields of a row are too large. Nested rows multiply them.
@@ -147,18 +141,18 @@ void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
   std::vector<RowField> fields;
   if (const Expr* row = RowOf(e)) {
     for (size_t i = 0; i < row->args.size(); ++i) {
-      fields.push_back({FieldName(*row, i), row->args[i]->type});
+      fields.push_back({FieldName(*row, i), DeclaredTypeOf(*row->args[i])});
     }
   } else if (IsRoutineCall(e)) {
     // Binding the call has loaded what this needs.
     const auto returned = FieldsOfCall(*context, e);
     if (!returned.has_value()) return;
     for (const RoutineField& field : *returned) {
-      fields.push_back({field.name, field.type});
+      fields.push_back({field.name, field.declared()});
     }
   } else if (e.kind == ExprKind::kFunction) {
     for (size_t i = 0; i < e.function->set_types.size(); ++i) {
-      fields.push_back({std::string(e.function->set_columns[i]), Type{e.function->set_types[i]}});
+      fields.push_back({std::string(e.function->set_columns[i]), {Type{e.function->set_types[i]}}});
     }
   } else if (e.kind == ExprKind::kColumn) {
     const auto known = context->row_shapes.find(e.index);
@@ -212,7 +206,6 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRow(const ExprPtr& row, const ExprPtr& d
   ExprPtr populated = NamedRow(std::move(values), std::move(names), position);
   if (IsComposite(row->type.id)) {
     ASSIGN_OR_RETURN(populated, ExplicitCast(context_, std::move(populated), row->type, position));
-    ASSIGN_OR_RETURN(populated, CheckedFields(context_, std::move(populated)));
   }
   if (!is_once) return populated;
   return WithOperand(document, MakeIsNull(source), populated);
@@ -374,7 +367,7 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
     if (own == nullptr) return Unsupported("fields of this row value are", position);
     for (size_t i = 0; i < own->fields.size(); ++i) {
       const TypeField& field = own->fields[i];
-      out.push_back({field.name, FieldNode(value, i, field.name, field.type, position)});
+      out.push_back({field.name, FieldNode(value, i, field.name, field.declared(), position)});
     }
     return out;
   }
@@ -382,7 +375,7 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
     for (size_t i = 0; i < row->args.size(); ++i) {
       const std::string name = FieldName(*row, i);
       const bool whole = value->kind == ExprKind::kRow || value->negated;
-      ExprPtr field = FieldNode(value, i, name, row->args[i]->type, position);
+      ExprPtr field = FieldNode(value, i, name, DeclaredTypeOf(*row->args[i]), position);
       // As in PostgreSQL, `(t).a` is the column itself, but a function takes the whole row.
       const bool is_column = IsWholeRow(*value) && !as_argument;
       if (whole) field = is_column ? row->args[i] : pending_->written.Note(row->args[i], field);
@@ -393,7 +386,8 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::FieldsOf(const ExprPt
   if (IsRoutineCall(*value)) {
     ASSIGN_OR_RETURN(const auto returned, FieldsOfCall(context_, *value));
     for (const RoutineField& field : returned) {
-      out.push_back({field.name, FieldNode(value, out.size(), field.name, field.type, position)});
+      out.push_back(
+          {field.name, FieldNode(value, out.size(), field.name, field.declared(), position)});
     }
     if (!out.empty()) return out;
   }
@@ -569,12 +563,15 @@ SqlResult<ExprPtr> ExprBinder::BindSubscripts(const ExprPtr& value, std::span<co
     const Type type = vector ? Type{ArrayOf(element)} : value->type;
     auto slice = std::make_shared<Expr>(*Node(ExprKind::kSlice, type, std::move(args), position));
     slice->index = bounds.left_out;
+    slice->domain = ArrayDomain({Type{element}, ElementDomain(context_, value->domain)});
     return ExprPtr(std::move(slice));
   }
   for (const Step& step : steps) {
     ASSIGN_OR_RETURN(args.emplace_back(), BindSubscript(*step.index, position));
   }
-  return Node(ExprKind::kSubscript, Type{element, value->type.typmod}, std::move(args), position);
+  return WithDomain(
+      Node(ExprKind::kSubscript, Type{element, value->type.typmod}, std::move(args), position),
+      ElementDomain(context_, value->domain));
 }
 
 // The row with another value in one field.

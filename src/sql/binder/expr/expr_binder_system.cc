@@ -5,7 +5,6 @@
 #include "sql/binder/binder.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
-#include "sql/binder/standalone.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/rows/row_version.h"
 #include "sql/catalog/table_codec.h"
@@ -112,22 +111,17 @@ SqlResult<ExprPtr> ExprBinder::SystemColumn(const ScopeTable& table, std::string
   return ExprPtr(std::move(placed));
 }
 
-// pg_typeof() of a column that has a domain gives that; expressions know only what it is based on.
-ExprPtr ExprBinder::DomainOf(ExprPtr type_of, const ast::Expr& written) const {
-  if (written.kind == ast::ExprKind::kTypeCast && context_.log == nullptr &&
-      !context_.mode.prints()) {
-    TypePtr domain;
-    const auto type = BindType(ast::As<ast::TypeCast>(written).type, context_.view, &domain);
-    if (type.has_value() && domain) return MakeConstant(type_of->type, Datum::Int(domain->id));
-  }
-  const Expr& arg = *type_of->args[0];
-  if (arg.type.id == TypeId::kRecord && context_.variables != nullptr && !context_.mode.prints() &&
-      context_.log == nullptr && IsComposite(DeclaredTypeOf(arg))) {
-    return MakeConstant(type_of->type, Datum::Int(static_cast<int64_t>(DeclaredTypeOf(arg))));
-  }
-  if (arg.kind != ExprKind::kColumn || context_.view == nullptr) return type_of;
-  const DescriptorId domain = context_.columns.Get(arg.index).domain;
-  return domain == 0 ? type_of : MakeConstant(type_of->type, Datum::Int(domain));
+// The kernel of pg_typeof() sees only the base type.
+ExprPtr ExprBinder::WithDeclaredType(ExprPtr type_of) const {
+  if (context_.log != nullptr || context_.mode.prints()) return type_of;
+  const ExprPtr& arg = type_of->args[0];
+  const TypeId declared = arg->domain != 0 ? TypeId{arg->domain} : DeclaredTypeIdOf(*arg);
+  if (arg->domain == 0 && (arg->type.id != TypeId::kRecord || !IsComposite(declared)))
+    return type_of;
+  ExprPtr oid = MakeConstant(type_of->type, Datum::Int(static_cast<int64_t>(declared)));
+  if (arg->args.empty() || arg->domain == 0) return oid;
+  // The argument is evaluated for its errors and effects.
+  return Node(ExprKind::kCase, type_of->type, {MakeIsNull(arg), oid, oid});
 }
 
 }  // namespace steno::sql

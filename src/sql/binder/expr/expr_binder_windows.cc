@@ -5,6 +5,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/bind_json.h"
 #include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query/sort_direction.h"
@@ -207,7 +208,8 @@ SqlResult<ExprPtr> ExprBinder::BindWindowCall(const ast::FunctionCall& e, const 
         pending_->windows, [&](const PendingWindow& other) { return SameCall(other, window); });
     if (known != pending_->windows.end()) return AggregateValue(known->column, fold);
   }
-  window.column = context_.columns.Add({.name = name, .table = {}, .type = call.type});
+  window.column = context_.columns.Add(
+      ColumnOfType(name, DeclaredTypeOfCall(context_, name, call, window.call.function)));
   ExprPtr out = AggregateValue(window.column, fold);
   pending_->windows.push_back(std::move(window));
   return out;

@@ -40,4 +40,27 @@ std::string FieldName(const Expr& row, size_t i) {
   return std::string(row.value.as_array().elements[i].as_string());
 }
 
+ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, const DeclaredType& type,
+                  int position) {
+  auto field = std::make_shared<Expr>();
+  field->kind = ExprKind::kField;
+  field->type = type.base;
+  field->domain = type.domain;
+  field->collation = type.collation;
+  field->args = {row};
+  field->index = static_cast<int>(i);
+  field->name = name;
+  field->position = position;
+  return field;
+}
+
+ExprPtr WithoutFieldNames(const ExprPtr& e) {
+  return Rewrite(e, [](const ExprPtr& node) -> ExprPtr {
+    if (node->kind != ExprKind::kRow) return nullptr;
+    auto row = std::make_shared<Expr>(*node);
+    row->value = Datum::Null();
+    return row;
+  });
+}
+
 }  // namespace steno::sql

@@ -17,4 +17,10 @@ const Expr* RowOf(const Expr& e);
 bool IsWholeRow(const Expr& e);
 std::string FieldName(const Expr& row, size_t i);
 
+// Field `i` of the row.
+ExprPtr FieldNode(const ExprPtr& row, size_t i, const std::string& name, const DeclaredType& type,
+                  int position);
+// For comparisons: only some stored whole rows have the names of their columns (whole_rows.h).
+ExprPtr WithoutFieldNames(const ExprPtr& e);
+
 }  // namespace steno::sql

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/catalog/describe/type_names.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -26,6 +27,20 @@ std::vector<TypeField> ColumnsOf(const Relation& relation) {
 }
 
 }  // namespace
+
+SqlResult<bool> RowConvertsTo(const BindContext& context, DescriptorId relation, TypeId target) {
+  // In the text of earlier releases, it converts to any composite type.
+  if (context.mode.in_stored_text || context.view == nullptr) return true;
+  const auto wanted = static_cast<DescriptorId>(EnumOf(target));
+  while (relation != 0 && RowTypeId(relation) != wanted) {
+    ASSIGN_OR_RETURN(const Relation found, context.view->FindRelation(relation));
+    const TablePtr table = AsTable(found);
+    if (table == nullptr) return false;
+    if (table->of_type == wanted) return true;
+    relation = table->partition_of;
+  }
+  return relation != 0;
+}
 
 SqlResult<ExprPtr> CastToRelation(BindContext& context, const ast::TypeName& name,
                                   const ExprPtr& operand, int position) {

@@ -103,7 +103,7 @@ SqlResult<ExprPtr> WithTextCast(BindContext& context, const ExprPtr& value) {
 
 }  // namespace
 
-TypeId DeclaredTypeOf(const Expr& value) {
+TypeId DeclaredTypeIdOf(const Expr& value) {
   const Expr& row = value.kind == ExprKind::kCase && value.negated ? *value.args.back() : value;
   const bool is_variable =
       value.type.id == TypeId::kRecord && row.kind == ExprKind::kRow && row.index != -1;
@@ -112,7 +112,7 @@ TypeId DeclaredTypeOf(const Expr& value) {
 
 SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
                                  CastContext cast_context, const ast::TypeCast* written) {
-  const TypeId from = DeclaredTypeOf(*value);
+  const TypeId from = DeclaredTypeIdOf(*value);
   const TypeId to = Uncollated(target.id);
   if (context.view == nullptr || from == to || from == TypeId::kUnknown) return ExprPtr();
   const std::optional<Cast> builtin = FindCast(Uncollated(value->type.id), to);

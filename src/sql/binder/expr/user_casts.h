@@ -38,6 +38,6 @@ auto WithUserCasts(const BindContext& context, Resolve resolve) -> decltype(reso
 }
 
 // Returns its type without a collation. A row variable counts as its declared type.
-TypeId DeclaredTypeOf(const Expr& value);
+TypeId DeclaredTypeIdOf(const Expr& value);
 
 }  // namespace steno::sql

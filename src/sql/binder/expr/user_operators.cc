@@ -125,7 +125,7 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   for (const Overload& one : overloads) {
     lists.emplace_back(one.types);
     for (size_t i = 0; i < std::min(types.size(), one.types.size()); ++i) {
-      if (DeclaredTypeOf(*operands[i]) == one.types[i]) types[i] = one.types[i];
+      if (DeclaredTypeIdOf(*operands[i]) == one.types[i]) types[i] = one.types[i];
     }
   }
   const SqlResult<size_t> chosen = WithUserCasts(context_, [&]() -> SqlResult<size_t> {

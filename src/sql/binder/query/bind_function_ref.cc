@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "sql/binder/expr/bind_json.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/user_casts.h"
+#include "sql/binder/query/function_columns.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine/routine_result.h"
@@ -23,12 +25,13 @@ namespace {
 struct FromCall {
   ExprPtr call;
   std::vector<std::string> names;
-  std::vector<Type> types;
+  std::vector<DeclaredType> types;
   std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
   DescriptorId relation = 0;          // whose columns they are; 0: of none
   DescriptorId sources_in = 0;        // the same, also for built-in functions
   bool named_by_alias = false;        // f() AS x has a column x
   bool plain_value = false;           // not a row of columns
+  bool is_read_as_named = false;      // the query names the types, and no coercion makes the values
   bool may_grow = false;              // its row type may get more columns
   // The composite or row type whose fields they are; 0 if the call does not tell which.
   std::optional<DescriptorId> row_type = {};
@@ -42,13 +45,14 @@ ExprPtr RowTypeOf(const FromCall& from) {
   row->kind = ExprKind::kRow;
   row->type = Type{TypeId::kRecord};
   row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
-  for (const Type& type : from.types) row->args.push_back(MakeNull(type));
+  for (const DeclaredType& type : from.types) row->args.push_back(MakeNull(type.base));
   return row;
 }
 
 // REQUIRES: `columns` is what the query names, if anything.
 SqlResult<FromCall> ColumnsOf(ExprPtr call, std::string name,
-                              std::vector<std::pair<std::string, Type>> columns, int position) {
+                              std::vector<std::pair<std::string, DeclaredType>> columns,
+                              int position) {
   FromCall out;
   const FunctionDef* function =
       call->kind == ExprKind::kFunction && !call->function->is_operator ? call->function : nullptr;
@@ -60,6 +64,7 @@ SqlResult<FromCall> ColumnsOf(ExprPtr call, std::string name,
             : "a column definition list is only allowed for functions returning \"record\"",
         position);
   }
+  out.is_read_as_named = names_needed;
   if (names_needed) {
     for (auto& [column, type] : columns) {
       out.names.push_back(std::move(column));
@@ -72,11 +77,11 @@ SqlResult<FromCall> ColumnsOf(ExprPtr call, std::string name,
   }
   if (function != nullptr && !function->set_types.empty()) {
     out.names.assign(function->set_columns.begin(), function->set_columns.end());
-    for (TypeId type : function->set_types) out.types.push_back(Type{type});
+    for (TypeId type : function->set_types) out.types.push_back({Type{type}});
   } else {
     const bool own_name = function != nullptr && !function->set_columns.empty();
     out.names.push_back(own_name ? std::string(function->set_columns[0]) : std::move(name));
-    out.types.push_back(call->type);
+    out.types.push_back(DeclaredTypeOf(*call));
     out.named_by_alias = !own_name;
     out.plain_value = true;
   }
@@ -91,7 +96,7 @@ class FromCalls {
       : context_(*context), binder_(*binder), pending_(*pending), position_(position) {}
 
   using Definitions = std::vector<ast::ColumnDefinition>;
-  using Columns = std::vector<std::pair<std::string, Type>>;
+  using Columns = std::vector<std::pair<std::string, DeclaredType>>;
 
   // `name`: of the function.
   SqlStatus AddMember(const ast::Expr& member, const std::string& name,
@@ -109,7 +114,7 @@ class FromCalls {
             {&definition.type, static_cast<DescriptorId>(EnumOf(type.id)),
              IsTrueArray(type.id) && definition.type.array_bounds.empty()});
       }
-      columns.emplace_back(definition.name, type);
+      columns.emplace_back(definition.name, DeclaredType{type});
     }
     const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;
     if (populates && member.kind == ast::ExprKind::kFunctionCall &&
@@ -117,7 +122,11 @@ class FromCalls {
       return AddPopulated(ast::As<ast::FunctionCall>(member), name, std::move(columns));
     }
     ASSIGN_OR_RETURN(ExprPtr call, binder_.BindTyped(member));
-    if (IsJsonTable(member)) columns = ColumnsOfJsonTable(*pending_.sets.back().call);
+    if (IsJsonTable(member)) {
+      columns.clear();
+      for (const auto& [column, type] : ColumnsOfJsonTable(*pending_.sets.back().call))
+        columns.emplace_back(column, DeclaredType{type});
+    }
     return Add(std::move(call), name, std::move(columns));
   }
 
@@ -147,8 +156,12 @@ class FromCalls {
     ASSIGN_OR_RETURN(const auto fields, binder_.FieldsOf(row, position_));
     Columns own;
     for (const ExprBinder::NamedField& field : fields)
-      own.emplace_back(field.name, field.value->type);
-    const auto type_of = [](const auto& column) { return column.second.id; };
+      own.emplace_back(field.name, DeclaredTypeOf(*field.value));
+    // Only the fields of a composite type are checked.
+    if (!IsComposite(row->type.id)) {
+      for (auto& [column, type] : own) type.domain = 0;
+    }
+    const auto type_of = [](const auto& column) { return column.second.base.id; };
     if (!columns.empty() && !std::ranges::equal(columns, own, {}, type_of, type_of)) {
       return errors::DatatypeMismatch(
           "function return row and query-specified return row do not match");
@@ -157,7 +170,7 @@ class FromCalls {
                      binder_.PopulatedRows(name, row, std::move(document), position_));
     RETURN_IF_ERROR(CheckNoSetPending());
     AddRecords(std::move(rows), columns.empty() ? own : columns);
-    calls_.back().row_type = CompositeIdOf(DeclaredTypeOf(*row));
+    calls_.back().row_type = CompositeIdOf(DeclaredTypeIdOf(*row));
     return {};
   }
 
@@ -208,7 +221,7 @@ class FromCalls {
     ASSIGN_OR_RETURN(const TypePtr type, context_.view->FindType(id));
     if (type == nullptr) return errors::Internal("an array of an unknown type");
     Columns columns;
-    for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.type);
+    for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.declared());
     AddRecords(unnest.args[0], columns);
     calls_.back().sources_in = RelationOfRowType(id);
     calls_.back().row_type = id;
@@ -252,7 +265,7 @@ class FromCalls {
 
   // Describes a function that users made.
   SqlResult<FromCall> OfRoutine(ExprPtr call, std::string name,
-                                std::vector<std::pair<std::string, Type>> columns) const {
+                                std::vector<std::pair<std::string, DeclaredType>> columns) const {
     const RoutineResult& result = context_.routine_results.at(call->routine.oid);
     // Stored queries call it by its number.
     ASSIGN_OR_RETURN(const RoutinePtr all, context_.view->FindRoutines(call->routine.descriptor));
@@ -271,10 +284,11 @@ class FromCalls {
     }
     for (const RoutineField& field : result.fields) {
       out.names.push_back(field.name.empty() ? name : field.name);
-      out.types.push_back(result.is_row ? field.type : call->type);
+      out.types.push_back(result.is_row ? field.declared() : DeclaredTypeOf(*call));
     }
     if (all != nullptr && result.is_row) NoteRows(*all, call->routine.oid, &out);
     out.plain_value = !result.is_row;
+    out.is_read_as_named = result.is_open;
     out.named_by_alias = out.plain_value && result.fields[0].name.empty();
     if (result.is_open) {
       auto with_type = std::make_shared<Expr>(*call);
@@ -380,6 +394,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   Pending pending;
   ExprBinder binder(&context_, lateral, this, &pending,
                     {.construct = "functions in FROM", .allow_sets = true, .in_from = true});
+  const bool is_procedure = context_.calls_procedure;
   FromCalls members(&context_, &binder, &pending, ref.position);
   std::string table = ref.alias.name;
   for (const ast::FunctionRef::Member& member : ref.members) {
@@ -392,22 +407,24 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   }
   std::vector<FromCall> calls = members.Take();
   ASSIGN_OR_RETURN(const ast::Names aliases, AliasesOfCalls(ref.alias.columns, calls));
-  const bool plain_value = calls.size() == 1 && calls[0].plain_value && !ref.ordinality;
+  bool plain_value = calls.size() == 1 && calls[0].plain_value && !ref.ordinality;
   auto scan = std::make_unique<LogicalFunctionScan>();
   std::vector<std::string> names;
   ExprList exprs;
+  std::vector<ColumnId> unchecked;
   for (FromCall& call : calls) {
     exprs.push_back(call.call);
     const bool by_alias = call.named_by_alias && calls.size() == 1 && !ref.alias.name.empty();
     if (by_alias) call.names[0] = ref.alias.name;
     for (size_t i = 0; i < call.names.size(); ++i) {
       scan->columns.push_back(
-          context_.columns.Add({.name = call.names[i], .table = table, .type = call.types[i]}));
+          context_.columns.Add(ColumnOfType(call.names[i], call.types[i], table)));
+      if (call.is_read_as_named) unchecked.push_back(scan->columns.back());
       if (i >= call.rows_of.size() || call.rows_of[i] == 0) continue;
       ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(call.rows_of[i]));
       std::vector<RowField>& shape = context_.row_shapes[scan->columns.back()];
       for (const RoutineField& field : FieldsOf(relation)) {
-        shape.push_back({field.name, field.type});
+        shape.push_back({field.name, field.declared()});
       }
     }
     scan->calls.push_back({std::move(call.call), static_cast<int>(call.names.size())});
@@ -422,10 +439,17 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   if (context_.names != nullptr)
     RETURN_IF_ERROR(LogFunctionRef(ref, calls, names, aliases, &context_));
   scan->alias = table;
-  LogicalPtr plan = std::move(scan);
-  RETURN_IF_ERROR(AttachBefore(&pending, &plan, exprs));
-  ASSIGN_OR_RETURN(BoundFrom out, Derived(BoundQuery{std::move(plan), std::move(names)}, table,
-                                          aliases, ref.position));
+  BoundQuery rows{std::move(scan), std::move(names)};
+  RETURN_IF_ERROR(CheckFieldsOfColumns(&context_, unchecked, &rows.plan));
+  // In the text of earlier releases, such a row is one column.
+  if (calls.size() == 1 && calls[0].plain_value && !is_procedure &&
+      !ref.members[0].call->is_stored) {
+    ASSIGN_OR_RETURN(const bool is_row,
+                     ExpandRowColumn(&context_, binder, *exprs[0], table, &rows));
+    plain_value = plain_value && !is_row;
+  }
+  RETURN_IF_ERROR(AttachBefore(&pending, &rows.plan, exprs));
+  ASSIGN_OR_RETURN(BoundFrom out, Derived(std::move(rows), table, aliases, ref.position));
   if (plain_value) out.scope.SetPlainValue();
   if (context_.names != nullptr && calls.size() == 1 && calls[0].relation != 0) {
     ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(calls[0].relation));

@@ -9,6 +9,7 @@
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/stored/query_log.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -106,6 +107,18 @@ bool MakesRecords(const std::vector<Type>& first, const std::vector<Type>& share
   return false;
 }
 
+// Only some values under "C" have its rules in their type: see ApplyDeclaredRules.
+bool OnlyAddsC(TypeId first, TypeId shared) {
+  return CollationOf(shared) == kCCollation && Uncollated(shared) == first;
+}
+
+// The type for column `i` of the first term. The second one's values need not have its domain.
+DeclaredType WithCollationOfTerm(Type type, const BindContext& context, const LogicalNode& first,
+                                 size_t i) {
+  if (i >= first.columns.size()) return {type};
+  return {.base = type, .collation = context.columns.Get(first.columns[i]).collation};
+}
+
 }  // namespace
 
 SqlResult<BoundQuery> QueryBinder::BindRecursive(const Cte& cte, const ast::Query& query) {
@@ -156,8 +169,10 @@ SqlResult<BoundQuery> QueryBinder::BindTerms(size_t self, const ast::SetOperatio
   }
   ctes_[self].recursion->types = types;
   ctes_[self].recursion->way_columns = way.size();
+  ctes_[self].plan = std::move(first.plan);  // for the collations of the reference
   ASSIGN_OR_RETURN(BoundQuery second,
                    BindBody(*terms.right, parent, {.resolve_unknown = !LeavesOpen(*terms.right)}));
+  first.plan = std::move(ctes_[self].plan);
   const Recursion recursion = *ctes_[self].recursion;
   const char* within = nullptr;
   if (!FindReference(*second.plan, recursion.work_table, &within)) within = "a subquery";
@@ -184,6 +199,7 @@ SqlResult<BoundQuery> QueryBinder::BindTerms(size_t self, const ast::SetOperatio
   node->all = terms.all;
   node->work_table = recursion.work_table;
   for (size_t i = 0; i < types.size(); ++i) {
+    if (i < shared.size() && OnlyAddsC(types[i].id, shared[i].id)) types[i].id = shared[i].id;
     if (i < shared.size() && shared[i].id != types[i].id) {
       return errors::DatatypeMismatch("recursive query \"" + definition.name + "\" column " +
                                       std::to_string(i + 1) + " has type " + FormatType(types[i]) +
@@ -192,8 +208,8 @@ SqlResult<BoundQuery> QueryBinder::BindTerms(size_t self, const ast::SetOperatio
           .WithHint("Cast the output of the non-recursive term to the correct type.")
           .At(terms.left->position);
     }
-    node->columns.push_back(
-        context_.columns.Add({.name = first.names[i], .table = {}, .type = types[i]}));
+    const DeclaredType type = WithCollationOfTerm(types[i], context_, *first.plan, i);
+    node->columns.push_back(context_.columns.Add(ColumnOfType(first.names[i], type)));
   }
   node->inputs.push_back(std::move(first.plan));
   node->inputs.push_back(std::move(second.plan));
@@ -214,8 +230,8 @@ SqlResult<BoundFrom> QueryBinder::BindReference(Cte* cte, const ast::Alias& alia
   scan->work_table = recursion.work_table;
   scan->alias = alias.name.empty() ? cte->definition->name : alias.name;
   for (size_t i = 0; i < recursion.types->size(); ++i) {
-    scan->columns.push_back(context_.columns.Add(
-        {.name = cte->names[i], .table = scan->alias, .type = (*recursion.types)[i]}));
+    const DeclaredType type = WithCollationOfTerm((*recursion.types)[i], context_, *cte->plan, i);
+    scan->columns.push_back(context_.columns.Add(ColumnOfType(cte->names[i], type, scan->alias)));
     scan->ordinals.push_back(static_cast<int>(i));
   }
   const std::string name = scan->alias;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/expr/declared_types.h"
 #include "sql/binder/result_name.h"
 
 namespace steno::sql {
@@ -49,10 +50,8 @@ SqlStatus CastColumns(BindContext& context, const std::vector<Type>& types,
     }
     const bool same = cast->kind == ExprKind::kColumn;
     changed = changed || !same;
-    project->columns.push_back(
-        same ? id
-             : context.columns.Add(
-                   {.name = context.columns.Get(id).name, .table = {}, .type = cast->type}));
+    project->columns.push_back(same ? id
+                                    : AddColumnFor(&context, *cast, context.columns.Get(id).name));
     project->exprs.push_back(std::move(cast));
   }
   if (!changed) return {};

@@ -6,8 +6,12 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/bind_json.h"
 #include "sql/binder/expr/collations.h"
+#include "sql/binder/expr/declared_types.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/range_constructor.h"
+#include "sql/binder/expr/row_type.h"
+#include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/routine/call_resolver.h"
 #include "sql/binder/routine/fold_arguments.h"
@@ -106,7 +110,28 @@ SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const StoredSql& text, Type t
 
 namespace {
 
-// A parameter for a table's row has the type record, which does not tell how to read a literal.
+// A parameter for a table's row has the type record, which tells no rows apart and has no domains.
+SqlStatus CheckRowArgument(BindContext& context, DescriptorId relation, ExprPtr* arg) {
+  const bool runs =
+      !context.mode.prints() && !context.mode.from_catalog() && context.log == nullptr;
+  const TypeId given = DeclaredTypeIdOf(**arg);
+  const DescriptorId of =
+      IsComposite((*arg)->type.id) ? RelationOfRowType(static_cast<uint32_t>(given)) : 0;
+  if (!runs || (given != TypeId::kRecord && (of == 0 || of == relation))) return {};
+  ASSIGN_OR_RETURN(const TypePtr row, context.view->FindType(RowTypeId(relation)));
+  if (row == nullptr) return {};
+  if (of != 0) {
+    ASSIGN_OR_RETURN(const bool converts, RowConvertsTo(context, of, row->type_id()));
+    if (converts) return {};
+    return errors::CannotCast((*arg)->type, Type{row->type_id()}).At((*arg)->position);
+  }
+  if (std::ranges::any_of(row->fields, [](const TypeField& field) { return field.domain != 0; })) {
+    ASSIGN_OR_RETURN(*arg, CoerceArgument(context, *arg, row->type_id()));
+  }
+  return {};
+}
+
+// Nor does it tell how to read a literal.
 SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
                                      const Routine::Parameter& parameter, TypeId type) {
   if (arg->type.id == TypeId::kUnknown && !IsNullConstant(*arg) && type == TypeId::kRecord &&
@@ -116,7 +141,13 @@ SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
       ASSIGN_OR_RETURN(arg, CoerceArgument(context, std::move(arg), row->type_id()));
     }
   }
-  return CoerceArgument(context, std::move(arg), type);
+  if (type == TypeId::kRecord && parameter.row_of >= kFirstUserId)
+    RETURN_IF_ERROR(CheckRowArgument(context, parameter.row_of, &arg));
+  ASSIGN_OR_RETURN(arg, CoerceArgument(context, std::move(arg), type));
+  // An inlined body must see the parameter's type. The call checks an argument without its domain.
+  const bool keeps_domain = IsPolymorphic(parameter.type.id) || arg->domain == parameter.row_of;
+  if (!keeps_domain) arg = WithDomain(std::move(arg), 0);
+  return context.mode.in_stored_text ? WithoutDeclaredRules(std::move(arg)) : arg;
 }
 
 // Returns the value of each input parameter, or null if the call leaves it out.
@@ -169,8 +200,11 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     return errors::DatatypeMismatch(
         "could not determine polymorphic type because input has type unknown");
   }
+  ExprList collated = args;
+  if (found.all->id >= kFirstUserId)
+    RETURN_IF_ERROR(ApplyDeclaredRules(context_, call.written, &collated));
   ASSIGN_OR_RETURN(ExprList values,
-                   PlaceArguments(context_, args, found, *concrete, call.position));
+                   PlaceArguments(context_, collated, found, *concrete, call.position));
   // What is stored leaves out only arguments behind the last one that is given.
   size_t given = values.size();
   while (given > 0 && values[given - 1] == nullptr) --given;
@@ -189,8 +223,16 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     context_.names->routines.push_back({call.written, found.all->id, found.routine->oid});
   }
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(values));
-  return MakeRoutine(found.all, *found.routine, Type{ResultBy(rules, concrete->result)},
-                     std::move(values), call.position);
+  const Type type{ResultBy(rules, concrete->result)};
+  ASSIGN_OR_RETURN(ExprPtr result,
+                   MakeRoutine(found.all, *found.routine, type, std::move(values), call.position));
+  // Only the caller knows the domain of a polymorphic result.
+  const bool checks = !context_.mode.prints() && !context_.mode.in_stored_text &&
+                      context_.names == nullptr && !options_.in_from && !found.routine->returns_set;
+  const DescriptorId domain =
+      PolymorphicDomain(context_, found.types, found.routine->result.id, args);
+  if (!checks || domain == 0) return result;
+  return CoerceToDomain(context_, std::move(result), {type, domain});
 }
 
 SqlResult<ExprPtr> ExprBinder::CallStored(const StoredSql& stored, ExprList args, int position) {
@@ -319,6 +361,7 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
   ExprPtr call =
       MakeRoutineCall(called, std::move(name), RoutineFunction(routine.strict, routine.returns_set),
                       type, std::move(args), position);
+  call = WithDomain(std::move(call), DomainOfSignature(routine.result, routine.result_row_of));
   context_.routine_results.insert_or_assign(routine.oid, std::move(result));
   if (inlined != nullptr) return pending_->written.Note(std::move(inlined), call);
   if (!routine.returns_set) return call;

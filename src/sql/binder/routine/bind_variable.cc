@@ -95,7 +95,7 @@ SqlResult<std::optional<BoundFrom>> QueryBinder::BindVariableRows(const ast::Tab
   scan->alias = alias;
   for (size_t i = 0; i < rows->names.size(); ++i) {
     scan->columns.push_back(
-        context_.columns.Add({.name = rows->names[i], .table = alias, .type = rows->types[i]}));
+        context_.columns.Add(ColumnOfType(rows->names[i], rows->types[i], alias)));
   }
   scan->calls.push_back(
       {MakeFunction(TransitionRowsFunction(), Type{TypeId::kRecord}, {rows->number}),

@@ -6,12 +6,13 @@
 #include <tuple>
 #include <utility>
 
+#include "sql/binder/expr/user_casts.h"
 #include "sql/binder/routine/reserved_calls.h"
 #include "sql/binder/routine/routine_result.h"
-#include "sql/binder/standalone.h"
 #include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_routines.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
 #include "sql/expr/aggregates/window_function.h"
@@ -64,6 +65,9 @@ bool Fits(const RoutineCallText& call, size_t count, CallCandidate* out) {
                       : type == TypeId::kAnyCompatibleArray ? TypeId::kAnyCompatible
                                                             : ElementOf(type);
     out->types.push_back(element ? of : type);
+    const DescriptorId domain =
+        call.is_stored ? 0 : DomainOfSignature(inputs[place]->type, inputs[place]->row_of);
+    out->domains.push_back(element ? StoredDomainOf(domain) : domain);
   }
   for (size_t i = 0; i < inputs.size(); ++i) {
     if (!taken.contains(i) && inputs[i]->default_expr.empty()) return false;
@@ -89,6 +93,18 @@ std::optional<std::vector<TypeId>> WantedBy(const FunctionDef& function,
     types.push_back(params[place]);
   }
   return types;
+}
+
+// Where PostgreSQL declares other parameters, a user's function with those must not win or tie.
+std::vector<TypeId> AsInPostgres(std::string_view name, std::vector<TypeId> wanted,
+                                 std::span<const TypeId> given) {
+  if (wanted.size() != 1) return wanted;
+  if (wanted[0] == TypeId::kAny && name.starts_with("json")) {
+    if (name.ends_with("_agg") || name.ends_with("_agg_strict")) return {TypeId::kAnyElement};
+  }
+  const bool is_length = name == "length" || name == "char_length" || name == "character_length";
+  if (is_length && wanted[0] == TypeId::kText && given[0] == TypeId::kBpchar) return {given[0]};
+  return wanted;
 }
 
 struct NamedRoutines {
@@ -149,41 +165,6 @@ SqlStatus AddRowDistances(size_t i, TypeId type,
   return {};
 }
 
-// Returns 0 for a value of a base type, and nullopt if the expression does not show its domain.
-std::optional<DescriptorId> DomainOfArgument(const BindContext& context, const ast::Expr& written,
-                                             const Expr& arg) {
-  if (written.kind == ast::ExprKind::kTypeCast) {
-    TypePtr domain;
-    if (!BindType(ast::As<ast::TypeCast>(written).type, context.view, &domain).has_value()) {
-      return std::nullopt;
-    }
-    return domain == nullptr ? 0 : domain->id;
-  }
-  if (arg.kind == ExprKind::kColumn) {
-    // A computed column, such as one of VALUES or unnest(), may have lost its domain.
-    const ColumnInfo& column = context.columns.Get(arg.index);
-    if (column.domain != 0 || column.table_id != 0) return column.domain;
-  }
-  if (arg.kind == ExprKind::kConstant || arg.kind == ExprKind::kFunction) return 0;
-  return std::nullopt;
-}
-
-// A parameter of a domain has the domain's base type. Adds to each candidate, for each argument:
-// 0 for the argument's own domain, 1 for the base type, else 2.
-void AddDomainDistances(const BindContext& context, const RoutineCallText& call,
-                        const ExprList& args, std::vector<CallCandidate>* candidates) {
-  if (call.written == nullptr) return;
-  for (size_t i = 0; i < std::min(args.size(), call.written->args.size()); ++i) {
-    const auto given = DomainOfArgument(context, *call.written->args[i].value, *args[i]);
-    if (!given.has_value()) continue;
-    for (CallCandidate& candidate : *candidates) {
-      const Routine::Parameter& parameter = *candidate.inputs[candidate.places[i]];
-      if (parameter.type.id == TypeId::kRecord || parameter.row_of == *given) continue;
-      candidate.domain_distance += parameter.row_of == 0 ? 1 : 2;
-    }
-  }
-}
-
 // Keeps one of the candidates that take the same types: the one whose rows and domains fit best,
 // then the first schema's, and then one without VARIADIC or defaults.
 void DropHidden(std::vector<CallCandidate>* candidates) {
@@ -192,7 +173,9 @@ void DropHidden(std::vector<CallCandidate>* candidates) {
   };
   std::vector<CallCandidate> kept;
   for (CallCandidate& candidate : *candidates) {
-    const auto same = std::ranges::find(kept, candidate.types, &CallCandidate::types);
+    const auto same = std::ranges::find_if(kept, [&](const CallCandidate& other) {
+      return other.types == candidate.types && other.domains == candidate.domains;
+    });
     if (same == kept.end()) {
       kept.push_back(std::move(candidate));
     } else if (order(candidate) < order(*same)) {
@@ -203,15 +186,18 @@ void DropHidden(std::vector<CallCandidate>* candidates) {
 }
 
 // If their own types select no function, the rows of tables count as records: see TryCoerce.
-OverloadResult ResolveWithRows(std::vector<TypeId>* types,
-                               const std::vector<std::span<const TypeId>>& lists) {
-  const OverloadResult chosen = ResolveOverload(*types, lists);
+OverloadResult ResolveWithRows(std::vector<TypeId>* types, const std::vector<DescriptorId>& given,
+                               const std::vector<CallCandidate>& all) {
+  const std::vector<std::span<const TypeId>> lists = ParameterListsOf(all);
+  OverloadDomains domains{given, {}};
+  for (const CallCandidate& one : all) domains.candidates.emplace_back(one.domains);
+  const OverloadResult chosen = ResolveOverload(*types, lists, domains);
   if (chosen.outcome == OverloadOutcome::kFound) return chosen;
   for (TypeId& type : *types) {
     if (IsOwnType(type) && RelationOfRowType(static_cast<uint32_t>(type)) != 0)
       type = IsComposite(type) ? TypeId::kRecord : TypeId::kRecordArray;
   }
-  return ResolveOverload(*types, lists);
+  return ResolveOverload(*types, lists, domains);
 }
 
 // PostgreSQL has a function for most casts, which a schema after pg_catalog cannot hide. It has
@@ -291,7 +277,10 @@ CallResolver::CallResolver(BindContext* context, const ExprBinder* binder,
       args_(*args),
       schema_(SchemaInName(call->name)) {
   types_.reserve(args_.size());
-  for (const ExprPtr& arg : args_) types_.push_back(Uncollated(arg->type.id));
+  for (const ExprPtr& arg : args_) {
+    types_.push_back(Uncollated(arg->type.id));
+    domains_.push_back(call_.is_stored ? 0 : arg->domain);
+  }
   if (schema_ != kByIdSchema) AddBuiltIns();
 }
 
@@ -301,6 +290,8 @@ void CallResolver::AddBuiltIns() {
   const std::optional<size_t> catalog = Resolver(context_.view).CatalogRank(schema_);
   const size_t rank = catalog.value_or(kLastRank);
   const auto add = [&](CallCandidate one) {
+    one.types = AsInPostgres(name, std::move(one.types), types_);
+    one.domains.resize(one.types.size());
     // Another schema can only have the members of extensions.
     if (catalog.has_value() || !one.extension.empty()) built_ins_.push_back(std::move(one));
   };
@@ -341,6 +332,9 @@ void CallResolver::AddBuiltIns() {
 
 bool CallResolver::IsSettled() const {
   if (schema_.empty() && (call_.is_stored || !context_.view->path().BeginsWithCatalog()))
+    return false;
+  // A function for the domain itself would be a better match.
+  if (schema_.empty() && std::ranges::any_of(domains_, [](DescriptorId one) { return one != 0; }))
     return false;
   // A literal prefers text to all other types. The name of a relation is too common an argument,
   // as in nextval('s'), to pay for a search.
@@ -402,7 +396,9 @@ SqlStatus CallResolver::PlaceExtensions() {
       // Creating, moving or dropping an extension invalidates no plans.
       if (rank.has_value() || !is_trusted) context_.traits.cacheable = false;
       // PostgreSQL would have replaced the extension's function.
-      if (is_trusted && own.rank == one.rank && own.types == one.types) counts = false;
+      if (is_trusted && own.rank == one.rank && own.types == one.types &&
+          own.domains == one.domains)
+        counts = false;
     }
     if (counts) kept.push_back(std::move(one));
   }
@@ -414,10 +410,11 @@ SqlStatus CallResolver::AddDistances() {
   if (routines_.size() + built_ins_.size() < 2) return {};
   for (size_t i = 0; i < args_.size(); ++i) {
     if (!IsRowType(types_[i])) continue;
-    RETURN_IF_ERROR(AddRowDistances(i, types_[i], binder_.FieldsOf(args_[i], call_.position),
+    const TypeId type = call_.is_stored ? types_[i] : DeclaredTypeIdOf(*args_[i]);
+    RETURN_IF_ERROR(AddRowDistances(i, type, binder_.FieldsOf(args_[i], call_.position),
                                     context_.view, &routines_));
   }
-  AddDomainDistances(context_, call_, args_, &routines_);
+  if (call_.is_stored) AddStoredDomainDistances(context_, call_, args_, &routines_);
   return {};
 }
 
@@ -438,7 +435,7 @@ SqlResult<std::optional<ChosenRoutine>> CallResolver::Choose() {
     }
   }
   std::vector<TypeId> types = types_;
-  if (ResolveWithRows(&types, ParameterListsOf(routines_)).outcome == OverloadOutcome::kNone) {
+  if (ResolveWithRows(&types, domains_, routines_).outcome == OverloadOutcome::kNone) {
     if (has_built_in_name_) return none;
     const RoutineDescriptor* const known = schema_ == kByIdSchema ? named_[0].get() : nullptr;
     return errors::UndefinedFunction(SignatureOfCall(call_, args_, known)).At(call_.position);
@@ -449,9 +446,10 @@ SqlResult<std::optional<ChosenRoutine>> CallResolver::Choose() {
   std::ranges::move(routines_, std::back_inserter(all));
   DropHidden(&all);
   types = types_;
-  const auto exact = std::ranges::find(all, types, &CallCandidate::types);
+  const auto exact = std::ranges::find_if(
+      all, [&](const CallCandidate& one) { return one.types == types && one.domains == domains_; });
   if (exact != all.end() && exact->all == nullptr) return none;
-  const OverloadResult best = ResolveWithRows(&types, ParameterListsOf(all));
+  const OverloadResult best = ResolveWithRows(&types, domains_, all);
   if (best.outcome != OverloadOutcome::kFound)
     return errors::AmbiguousFunction(SignatureOfCall(call_, args_)).At(call_.position);
   CallCandidate& found = all[best.index];

@@ -18,8 +18,9 @@ namespace steno::sql {
 struct CallCandidate {
   enum class Form : uint8_t { kFunction, kAggregate, kCast };
 
-  std::vector<TypeId> types = {};  // that the arguments are to have
-  size_t rank = 0;                 // of its schema: see SchemaEntry::rank
+  std::vector<TypeId> types = {};          // that the arguments are to have
+  std::vector<DescriptorId> domains = {};  // of the parameters for them, each 0 if it has none
+  size_t rank = 0;                         // of its schema: see SchemaEntry::rank
 
   // For a routine that has a descriptor.
   RoutinePtr all = nullptr;
@@ -28,7 +29,7 @@ struct CallCandidate {
   std::vector<size_t> places = {};  // of the arguments, in `inputs`
   bool expands = false;             // the last arguments are elements of the last parameter's array
   int row_distance = 0;             // see AddRowDistances
-  int domain_distance = 0;          // see AddDomainDistances
+  int domain_distance = 0;          // see AddStoredDomainDistances
 
   // For the others.
   Form form = Form::kFunction;
@@ -85,6 +86,7 @@ class CallResolver {
   const ExprList& args_;
   const std::string_view schema_;
   std::vector<TypeId> types_;
+  std::vector<DescriptorId> domains_;  // of the arguments; all 0 in stored text
   bool has_built_in_name_ = false;
   std::vector<CallCandidate> built_ins_;
   bool has_searched_ = false;

@@ -80,14 +80,17 @@ class ParameterNames final : public VariableNames {
     for (size_t i = 0; i < place; ++i) {
       index += rows_[i].empty() ? 1 : static_cast<int>(rows_[i].size());
     }
-    if (rows_[place].empty()) return MakeParameter(index, parameters_[place].type);
+    if (rows_[place].empty())
+      return DeclaredAs(MakeParameter(index, parameters_[place].type),
+                        parameters_[place].declared());
     auto row = std::make_shared<Expr>();
     row->kind = ExprKind::kRow;
     row->type = Type{TypeId::kRecord};
     row->index = static_cast<int>(parameters_[place].type.id);
+    row->domain = parameters_[place].domain;
     std::vector<Datum> names;
     for (const RoutineField& field : rows_[place]) {
-      row->args.push_back(MakeParameter(index++, field.type));
+      row->args.push_back(DeclaredAs(MakeParameter(index++, field.type), field.declared()));
       names.push_back(Datum::String(field.name));
     }
     row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
@@ -108,8 +111,14 @@ SqlError Mismatch(const Routine& routine, std::string detail) {
 
 SqlStatus CheckOutput(const Routine& routine, const std::vector<OutputColumn>& output,
                       CatalogView* view) {
-  ASSIGN_OR_RETURN(const RoutineResult result, ResultOf(routine, view));
+  ASSIGN_OR_RETURN(RoutineResult result, ResultOf(routine, view));
   if (result.is_open) return {};
+  // Several columns are the fields of the only output parameter.
+  if (!result.is_row && output.size() > 1 && IsComposite(routine.result.id)) {
+    ASSIGN_OR_RETURN(const TypePtr type,
+                     view->FindType(static_cast<DescriptorId>(EnumOf(routine.result.id))));
+    if (type != nullptr) result = {.is_row = true, .fields = FieldsOf(Relation(type))};
+  }
   const bool whole = result.is_row && output.size() == 1 && IsRowType(output[0].type.id);
   if (whole) return {};
   if (output.size() != result.fields.size()) {
@@ -160,11 +169,12 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
   std::vector<std::vector<RoutineField>> rows;
   for (const Routine::Parameter& parameter : routine.parameters) {
     if (!IsInput(routine, parameter)) continue;
-    parameters.push_back({parameter.name, parameter.type});
+    parameters.push_back(
+        {parameter.name, parameter.type, DomainOfSignature(parameter.type, parameter.row_of)});
     body.is_polymorphic = body.is_polymorphic || IsPolymorphic(parameter.type.id);
     ASSIGN_OR_RETURN(rows.emplace_back(), FieldsOfParameter(parameter, view));
     if (parameter.type.id == TypeId::kRecord && !rows.back().empty())
-      parameters.back().type.id = DeclaredType(parameter.type, parameter.row_of);
+      parameters.back().type.id = DeclaredTypeId(parameter.type, parameter.row_of);
     // Parameters that it does not use have a type all the same.
     if (rows.back().empty()) body.options.parameter_types.push_back(parameter.type.id);
     for (const RoutineField& field : rows.back())
@@ -398,11 +408,14 @@ SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation&
   Scope scope;
   std::map<ColumnId, std::string> texts;
   std::set<ColumnId> old_ids;
+  const std::vector<RoutineField> fields = FieldsOf(relation);
   for (const char* row : {"old", "new"}) {
     scope.AddTable({.alias = row});
     for (const RelationColumn& column : columns) {
-      const ColumnId id =
-          context.columns.Add({.name = column.name, .table = row, .type = column.type});
+      const auto field = std::ranges::find(fields, column.name, &RoutineField::name);
+      const DeclaredType type =
+          field == fields.end() ? DeclaredType{column.type} : field->declared();
+      const ColumnId id = context.columns.Add(ColumnOfType(column.name, type, row));
       texts[id] =
           std::string(row) + "." + ToMarker({Reference::Kind::kColumn, IdOf(relation), column.id});
       if (std::string_view(row) == "old") old_ids.insert(id);

@@ -181,7 +181,9 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   if (given != TypeId::kUnknown && !CanCoerce(given, type.id, CastContext::kAssignment))
     return ExprPtr();
   const StoredTextScope builtin(context, true);
-  return TryCoerce(*context, *std::move(value), type, CastContext::kAssignment, true);
+  ASSIGN_OR_RETURN(ExprPtr result,
+                   TryCoerce(*context, *std::move(value), type, CastContext::kAssignment, true));
+  return result == nullptr ? result : WithDomain(std::move(result), 0);
 }
 
 }  // namespace steno::sql

@@ -14,14 +14,15 @@ std::vector<RoutineField> FieldsOf(const Relation& relation) {
   if (const TablePtr table = AsTable(relation)) {
     for (const ColumnDescriptor& column : table->columns) {
       const bool shown = !column.hidden && column.state == ElementState::kPublic;
-      if (shown) out.push_back({column.name, column.type});
+      if (shown) out.push_back({column.name, column.type, column.domain, column.collation});
     }
   } else if (const ViewPtr view = AsView(relation)) {
     for (const ViewDescriptor::Column& column : view->columns) {
-      out.push_back({column.name, column.type});
+      out.push_back({column.name, column.type, column.domain});
     }
   } else if (const TypePtr type = AsType(relation)) {
-    for (const TypeField& field : type->fields) out.push_back({field.name, field.type});
+    for (const TypeField& field : type->fields)
+      out.push_back({field.name, field.type, field.domain, field.collation});
   }
   return out;
 }
@@ -32,7 +33,8 @@ SqlResult<RoutineResult> ResultOf(const Routine& routine, CatalogView* view) {
   for (const Routine::Parameter& parameter : routine.parameters) {
     if (!IsOutput(parameter)) continue;
     table = table || parameter.mode == 't';
-    out.fields.push_back({parameter.name, parameter.type});
+    out.fields.push_back(
+        {parameter.name, parameter.type, DomainOfSignature(parameter.type, parameter.row_of)});
   }
   if (!out.fields.empty()) {
     // One of them is the value itself.

@@ -15,7 +15,16 @@ namespace steno::sql {
 struct RoutineField {
   std::string name;  // empty: of a value that has none
   Type type;
+  DescriptorId domain = 0;
+  DescriptorId collation = 0;
+
+  DeclaredType declared() const { return {type, domain, collation}; }
 };
+
+// The domain of a parameter or a result, whose `row_of` names a relation if its type is record.
+inline DescriptorId DomainOfSignature(Type type, DescriptorId row_of) {
+  return type.id == TypeId::kRecord ? 0 : row_of;
+}
 
 struct RoutineResult {
   // Rows of `fields`; false: one value, whose name and type are fields[0]'s.

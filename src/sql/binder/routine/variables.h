@@ -28,7 +28,7 @@ class VariableNames {
   struct Rows {
     ExprPtr number;  // the argument of TransitionRowsFunction
     std::vector<std::string> names;
-    std::vector<Type> types;
+    std::vector<DeclaredType> types;
   };
   virtual std::optional<Rows> FindRows(const std::string& /*name*/) { return std::nullopt; }
 

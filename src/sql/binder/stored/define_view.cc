@@ -104,6 +104,13 @@ class Marker {
       const_cast<ast::CollateExpr*>(one.ref)->collation = {
           ToMarker({Kind::kCollation, one.id, static_cast<uint32_t>(one.rules)})};
     }
+    for (const ast::ExprPtr* const argument : log_.collated_as_c) {
+      auto& slot = const_cast<ast::ExprPtr&>(*argument);
+      auto collate = std::make_unique<ast::CollateExpr>();
+      collate->collation = {"pg_catalog", "C"};
+      collate->operand = std::move(slot);
+      slot = std::move(collate);
+    }
   }
 
  private:
@@ -369,7 +376,9 @@ SqlResult<std::vector<ViewDescriptor::Column>> ColumnsOf(const LogicalStatement&
       return errors::Make(sqlstate::kInvalidTableDefinition,
                           "column \"" + name + "\" has pseudo-type record");
     }
-    columns.push_back({.name = name, .type = plan.output[i].type, .domain = plan.output[i].domain});
+    const OutputColumn& one = plan.output[i];
+    columns.push_back(
+        {.name = name, .type = one.type, .domain = one.domain, .collation = one.collation});
   }
   return columns;
 }

@@ -62,7 +62,7 @@ bool FieldRename::MayAffect(const StoredSql& sql) const {
 SqlResult<bool> FieldRename::IsField(const Expr& row, const std::string& name,
                                      CatalogView* view) const {
   if (name != from) return false;
-  const TypeId declared = DeclaredTypeOf(row);
+  const TypeId declared = DeclaredTypeIdOf(row);
   if (IsComposite(declared)) return static_cast<DescriptorId>(EnumOf(declared)) == type;
   if (!IsRoutineCall(row) || !relation.has_value()) return false;
   // A function returns the row of a table as a record.
@@ -106,7 +106,7 @@ SqlStatus FieldSearch::CheckCast(const Expr& operand, TypeId target, CatalogView
     return {};
   }
   // A whole row or a parameter of the type follows its fields.
-  if (operand.kind == ExprKind::kRow && DeclaredTypeOf(operand) == target) return {};
+  if (operand.kind == ExprKind::kRow && DeclaredTypeIdOf(operand) == target) return {};
   const bool has_field = operand.kind == ExprKind::kRow
                              ? *rename->dropped_position < operand.args.size()
                              : operand.type.id == TypeId::kUnknown && !IsNullConstant(operand);

@@ -153,6 +153,7 @@ struct NameLog {
   std::vector<Star> stars;
   std::vector<Type> types;
   std::vector<Collation> collations;
+  std::set<const ast::ExprPtr*> collated_as_c;  // arguments: see ApplyDeclaredRules
   std::map<int, const ast::Literal*> literals;  // strings, by their positions
   std::vector<Value> values;
   // Literals among `values` that hold OIDs, which only a cast tells from other text.

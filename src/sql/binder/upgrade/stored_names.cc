@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/routine/reserved_calls.h"
+#include "sql/binder/standalone.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/stored_query.h"
@@ -97,6 +98,40 @@ SqlResult<ResolvedCall> ResolveStoredCall(const std::string& name,
   const bool is_alone = std::ranges::count(all, oldest.added_in, &FunctionDef::added_in) == 1;
   if (!is_alone || oldest.params.size() != arguments.size()) return call;
   return ResolveFunction(name, oldest.params);
+}
+
+// Returns 0 for a value of a base type, and nullopt if the expression does not show its domain.
+static std::optional<DescriptorId> DomainOfStoredArgument(const BindContext& context,
+                                                          const ast::Expr& written,
+                                                          const Expr& arg) {
+  if (written.kind == ast::ExprKind::kTypeCast) {
+    TypePtr domain;
+    if (!BindType(ast::As<ast::TypeCast>(written).type, context.view, &domain).has_value()) {
+      return std::nullopt;
+    }
+    return domain == nullptr ? 0 : domain->id;
+  }
+  if (arg.kind == ExprKind::kColumn) {
+    // A computed column, such as one of VALUES or unnest(), may have lost its domain.
+    const ColumnInfo& column = context.columns.Get(arg.index);
+    if (column.domain != 0 || column.table_id != 0) return column.domain;
+  }
+  if (arg.kind == ExprKind::kConstant || arg.kind == ExprKind::kFunction) return 0;
+  return std::nullopt;
+}
+
+void AddStoredDomainDistances(const BindContext& context, const RoutineCallText& call,
+                              const ExprList& args, std::vector<CallCandidate>* candidates) {
+  if (call.written == nullptr) return;
+  for (size_t i = 0; i < std::min(args.size(), call.written->args.size()); ++i) {
+    const auto given = DomainOfStoredArgument(context, *call.written->args[i].value, *args[i]);
+    if (!given.has_value()) continue;
+    for (CallCandidate& candidate : *candidates) {
+      const Routine::Parameter& parameter = *candidate.inputs[candidate.places[i]];
+      if (parameter.type.id == TypeId::kRecord || parameter.row_of == *given) continue;
+      candidate.domain_distance += parameter.row_of == 0 ? 1 : 2;
+    }
+  }
 }
 
 }  // namespace steno::sql

@@ -39,6 +39,11 @@ SqlResult<std::string> QualifyStoredLiteral(TypeId type, std::string literal, Ca
 SqlStatus NarrowStoredCall(std::span<const TypeId> arguments, std::vector<CallCandidate>* built_in,
                            std::vector<CallCandidate>* routines, CatalogView* view);
 
+// For the same calls, which tell domains by the syntax of their arguments. Adds to each candidate,
+// for each argument: 0 for the argument's own domain, 1 for the base type, else 2.
+void AddStoredDomainDistances(const BindContext& context, const RoutineCallText& call,
+                              const ExprList& args, std::vector<CallCandidate>* candidates);
+
 // As ResolveFunction. If newer overloads make the call ambiguous, it means the oldest one, unless
 // there are several.
 SqlResult<ResolvedCall> ResolveStoredCall(const std::string& name,

@@ -29,12 +29,12 @@ TypePtr RowTypeOf(const Relation& relation) {
   if (const TablePtr table = AsTable(relation)) {
     for (const ColumnDescriptor& column : table->columns) {
       if (column.hidden || column.state != ElementState::kPublic) continue;
-      type->fields.push_back({column.name, column.type});
+      type->fields.push_back({column.name, column.type, column.domain, column.collation});
       type->column_ids.push_back(column.id);
     }
   } else if (const ViewPtr view = AsView(relation)) {
     for (const ViewDescriptor::Column& column : view->columns) {
-      type->fields.push_back({column.name, column.type});
+      type->fields.push_back({column.name, column.type, column.domain});
       type->column_ids.push_back(static_cast<uint32_t>(type->fields.size()));
     }
   } else {

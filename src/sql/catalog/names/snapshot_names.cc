@@ -187,7 +187,7 @@ std::vector<TypeId> DeclaredInputs(const Routine& routine) {
   std::vector<TypeId> types;
   for (const Routine::Parameter& parameter : routine.parameters) {
     if (parameter.mode == 'o' || parameter.mode == 't') continue;
-    types.push_back(DeclaredType(parameter.type, parameter.row_of));
+    types.push_back(DeclaredTypeId(parameter.type, parameter.row_of));
   }
   return types;
 }

@@ -113,7 +113,7 @@ CastContext CastContextOfLetter(char letter) {
   return letter == 'a' ? CastContext::kAssignment : CastContext::kExplicit;
 }
 
-TypeId DeclaredType(Type type, DescriptorId row_of) {
+TypeId DeclaredTypeId(Type type, DescriptorId row_of) {
   if (row_of == 0) return type.id;
   return TypeId{type.id == TypeId::kRecord ? RowTypeOid(row_of) : row_of};
 }
@@ -121,7 +121,7 @@ TypeId DeclaredType(Type type, DescriptorId row_of) {
 std::vector<TypeId> DeclaredTypes(const std::vector<SignatureType>& types) {
   std::vector<TypeId> ids;
   ids.reserve(types.size());
-  for (const SignatureType& one : types) ids.push_back(DeclaredType(one.type, one.declared));
+  for (const SignatureType& one : types) ids.push_back(DeclaredTypeId(one.type, one.declared));
   return ids;
 }
 

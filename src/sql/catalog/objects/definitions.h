@@ -35,7 +35,7 @@ char LetterOfCastContext(CastContext context);
 CastContext CastContextOfLetter(char letter);
 
 // The type as pg_type has it: a domain or a table's row type instead of what these are based on.
-TypeId DeclaredType(Type type, DescriptorId row_of);
+TypeId DeclaredTypeId(Type type, DescriptorId row_of);
 std::vector<TypeId> DeclaredTypes(const std::vector<SignatureType>& types);
 std::vector<TypeId> DeclaredSignature(const CatalogDefinition& definition);
 // The types that these are based on.

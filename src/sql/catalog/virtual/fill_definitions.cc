@@ -177,7 +177,7 @@ void FillOwnOperators(const VirtualContext& context, RowMaker& row) {
         .Int("oprleft", types.size() == 1 ? 0 : static_cast<int64_t>(types[0]))
         .Int("oprright", static_cast<int64_t>(types.back()))
         .Int("oprresult",
-             static_cast<int64_t>(DeclaredType(details.result.type, details.result.declared)))
+             static_cast<int64_t>(DeclaredTypeId(details.result.type, details.result.declared)))
         .Int("oprcom", PartnerOf(op, &OperatorDefinition::commutator, operators))
         .Int("oprnegate", PartnerOf(op, &OperatorDefinition::negator, operators))
         .Int("oprcode", OidOfStoredFunction(details.function, types))

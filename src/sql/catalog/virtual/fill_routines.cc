@@ -60,7 +60,7 @@ void SetParameters(const Routine& routine, RowMaker& row) {
   int64_t defaults = 0;
   bool named = false;
   for (const Routine::Parameter& parameter : routine.parameters) {
-    const auto type = static_cast<int64_t>(DeclaredType(parameter.type, parameter.row_of));
+    const auto type = static_cast<int64_t>(DeclaredTypeId(parameter.type, parameter.row_of));
     if (IsInput(parameter)) inputs.push_back(type);
     if (parameter.mode == 'v') {
       row.Int("provariadic", static_cast<int64_t>(ElementOf(parameter.type.id)));
@@ -81,7 +81,7 @@ void SetParameters(const Routine& routine, RowMaker& row) {
 
 // A procedure gives a row of what comes out of it.
 TypeId ResultOf(const Routine& routine) {
-  if (!routine.procedure) return DeclaredType(routine.result, routine.result_row_of);
+  if (!routine.procedure) return DeclaredTypeId(routine.result, routine.result_row_of);
   const bool gives = std::ranges::any_of(
       routine.parameters, [](const auto& p) { return p.mode == 'b' || p.mode == 'o'; });
   return gives ? TypeId::kRecord : TypeId::kVoid;

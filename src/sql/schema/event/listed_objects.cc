@@ -71,7 +71,7 @@ class ObjectLister {
       object.schema = schema_;
       for (const Routine::Parameter& parameter : routine.parameters) {
         if (parameter.mode == 'o' || parameter.mode == 't') continue;
-        object.arguments.push_back(DeclaredType(parameter.type, parameter.row_of));
+        object.arguments.push_back(DeclaredTypeId(parameter.type, parameter.row_of));
       }
     }
   }

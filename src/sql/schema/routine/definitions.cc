@@ -320,9 +320,9 @@ SqlResult<SupportFunction> FindImplementation(const ast::Names& name,
       one.parameters.clear();
       for (const Routine::Parameter& parameter : routine.parameters) {
         if (parameter.mode != 'o')
-          one.parameters.push_back(DeclaredType(parameter.type, parameter.row_of));
+          one.parameters.push_back(DeclaredTypeId(parameter.type, parameter.row_of));
       }
-      one.result = DeclaredType(routine.result, routine.result_row_of);
+      one.result = DeclaredTypeId(routine.result, routine.result_row_of);
     }
     if (!types.has_value() || one.parameters == *types) return one;
   }

@@ -20,6 +20,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/limits.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -55,6 +56,12 @@ bool HasOption(const ast::CreateViewStatement& create, std::string_view name) {
   });
 }
 
+// The type of a column for such values: see RulesOfKeys.
+Type TypeOfColumnFor(Type type) {
+  if (IsCollated(type.id)) type.id = WithCollation(type.id, RulesOfKeys(CollationOf(type.id)));
+  return type;
+}
+
 // Who uses the view relies on its columns: new ones can come at the end alone.
 SqlStatus CheckReplacement(const ViewDescriptor& before, const std::vector<ViewColumn>& now) {
   const auto refuse = [](std::string message) {
@@ -68,7 +75,7 @@ SqlStatus CheckReplacement(const ViewDescriptor& before, const std::vector<ViewC
                                 now[i].name))
           .WithHint("Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.");
     }
-    if (old.type != now[i].type) {
+    if (TypeOfColumnFor(old.type) != TypeOfColumnFor(now[i].type)) {
       return refuse(fmt::format("cannot change data type of view column \"{}\" from {} to {}",
                                 old.name, FormatType(old.type), FormatType(now[i].type)));
     }
@@ -130,9 +137,14 @@ Task<SqlResult<ViewDefinition>> Define(const ast::Query* query, ast::Names names
   co_return definition;
 }
 
-// AS OF SYSTEM TIME can return domains that have been dropped since.
+// AS OF SYSTEM TIME can return domains and collations that have been dropped since.
 Task<SqlStatus> ForgetDroppedDomains(std::vector<ViewColumn>* columns, SchemaContext* context) {
   for (ViewColumn& column : *columns) {
+    if (column.collation >= kFirstUserId) {
+      CO_ASSIGN_OR_RETURN(const CatalogView::Loaded collation,
+                          co_await context->catalog->LoadRelation(context->txn, column.collation));
+      if (!collation.relation.has_value()) column.collation = 0;
+    }
     if (column.domain < kFirstUserId) continue;
     CO_ASSIGN_OR_RETURN(
         const CatalogView::Loaded domain,
@@ -305,8 +317,9 @@ SqlStatus AddColumns(const std::vector<ViewColumn>& columns, const ast::Names& n
     ColumnDescriptor column;
     column.id = table->next_column_id++;
     column.name = i < names.size() ? names[i] : columns[i].name;
-    column.type = columns[i].type;
     column.domain = columns[i].domain;
+    column.collation = columns[i].collation;
+    column.type = column.collation == 0 ? columns[i].type : TypeOfColumnFor(columns[i].type);
     RETURN_IF_ERROR(CheckColumnType(column));
     if (table->FindColumn(column.name) != nullptr) return errors::DuplicateColumn(column.name);
     table->columns.push_back(std::move(column));

@@ -134,7 +134,7 @@ SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
   ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(collation, context.view));
   if (found.oid != kDefaultCollationOid) column->collation = found.oid;
   // By bytes is how texts without a collation compare, too, and these are faster.
-  const Collation rules = found.rules == kCCollation ? Collation::kDefault : found.rules;
+  const Collation rules = RulesOfKeys(found.rules);
   if (IsCollatable(column->type.id)) {
     column->type.id = WithCollation(column->type.id, rules);
   } else if (rules != Collation::kDefault) {
@@ -143,7 +143,8 @@ SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
   return {};
 }
 
-Task<SqlStatus> WarnOfUnnamedRules(std::set<Collation> dropped, SchemaContext* context) {
+Task<SqlStatus> CheckRulesKeepName(std::set<Collation> dropped, std::string what,
+                                   ast::DropBehavior behavior, SchemaContext* context) {
   dropped.erase(Collation::kDefault);
   if (dropped.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
@@ -153,19 +154,23 @@ Task<SqlStatus> WarnOfUnnamedRules(std::set<Collation> dropped, SchemaContext* c
            CollationOidOf(*catalog, type.id, database) == kDefaultCollationOid;
   };
   const auto has_unnamed = [&](const auto& column) { return is_unnamed(column.type); };
-  const auto warn = [&](const auto& user) {
-    if (user->database_id != database) return;
-    context->notice(
-        "WARNING",
-        errors::Make("01000", fmt::format("\"{}\" still uses a dropped collation", user->name))
-            .WithDetail("Its values compare as before, but dumps omit the collation.")
-            .WithHint("Create the collation again."));
+  const auto refuse = [&](const std::string& user) {
+    if (behavior == ast::DropBehavior::kCascade) {
+      return Unsupported(fmt::format("dropping \"{}\" together with its collation", user))
+          .WithHint("Drop or alter it first.");
+    }
+    return errors::Make("2BP01", fmt::format("cannot drop {} because other objects depend on it",
+                                             what.empty() ? "collation" : what))
+        .WithDetail(fmt::format("\"{}\" depends on the collation", user));
   };
   for (const TablePtr& table : catalog->tables) {
-    if (std::ranges::any_of(table->columns, has_unnamed)) warn(table);
+    if (table->database_id == database && std::ranges::any_of(table->columns, has_unnamed))
+      co_return refuse(table->name);
   }
   for (const TypePtr& type : catalog->types) {
-    if (is_unnamed(type->base) || std::ranges::any_of(type->fields, has_unnamed)) warn(type);
+    if (type->database_id != database) continue;
+    if (is_unnamed(type->base) || std::ranges::any_of(type->fields, has_unnamed))
+      co_return refuse(type->name);
   }
   co_return SqlStatus();
 }

@@ -1,5 +1,4 @@
-// Domains, fields and the columns of CREATE TABLE AS store a collation's rules but not its id, so
-// they have no dependency on it.
+// Domains and fields store the rules of a collation but not its id, so they do not depend on it.
 #pragma once
 
 #include <set>
@@ -9,7 +8,9 @@
 
 namespace steno::sql {
 
-// Warns of each table or type that uses one of the rules, if no remaining collation has them.
-Task<SqlStatus> WarnOfUnnamedRules(std::set<Collation> dropped, SchemaContext* context);
+// After collations have been dropped: fails if a table or type uses one of their rules that no
+// remaining collation has. 2BP01, or 0A000 with CASCADE.
+Task<SqlStatus> CheckRulesKeepName(std::set<Collation> dropped, std::string what,
+                                   ast::DropBehavior behavior, SchemaContext* context);
 
 }  // namespace steno::sql

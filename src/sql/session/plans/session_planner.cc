@@ -330,6 +330,8 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
       return {};
     };
     SqlStatus bound = co_await catalog_.Bind(std::move(bind));
+    // A stale catalog may lack the argument's type.
+    if (!bound.has_value()) CO_RETURN_IF_ERROR(txn_.RequireFresh());
     CO_RETURN_IF_ERROR(bound);
     const LookupNeeds needs = LookupsOf(*value);
     CO_ASSIGN_OR_RETURN(const Lookups lookups, co_await catalog_.LoadLookups(needs));

@@ -128,9 +128,12 @@ Task<SqlStatus> CopyIntoTable(const ast::CopyStatement* copy, const CopyTarget* 
     const bool by_user = !target->owner.has_value();
     ASSIGN_OR_RETURN(plan, PlanCopyFrom(target->name, copy->columns, by_user, view));
     if (format.default_marker.has_value()) RETURN_IF_ERROR(PlanFieldDefaults(&plan, view));
-    if (copy->where == nullptr) return {};
-    ASSIGN_OR_RETURN(condition,
-                     BindCopyCondition(*copy->where, *plan.insert->table, state->format(), view));
+    const TableDescriptor& table = *plan.insert->table;
+    ExprPtr where;
+    if (copy->where != nullptr) {
+      ASSIGN_OR_RETURN(where, BindCopyCondition(*copy->where, table, state->format(), view));
+    }
+    ASSIGN_OR_RETURN(condition, WithChecksBeforeTriggers(std::move(where), table, view));
     return {};
   };
   std::function<bool()> is_told = [] { return true; };

@@ -128,7 +128,11 @@ Task<SqlResult<std::vector<ViewDescriptor::Column>>> SourceQueries::Describe(
   CO_ASSIGN_OR_RETURN(const Source source, co_await Plan(call, statement));
   std::vector<ViewDescriptor::Column> columns;
   for (const OutputColumn& column : source.plan->columns) {
-    columns.push_back({.name = column.name, .type = column.type, .domain = column.domain});
+    const Type type = IsComposite(column.row_type) ? Type{column.row_type} : column.type;
+    columns.push_back({.name = column.name,
+                       .type = type,
+                       .domain = column.domain,
+                       .collation = column.collation});
   }
   co_return columns;
 }

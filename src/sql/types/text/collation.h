@@ -58,6 +58,10 @@ inline bool IsDeterministic(Collation collation) {
 inline bool ComparesBytes(Collation collation) {
   return collation < CollationOfLocale(0);
 }
+// The rules that the type of a column has: "C" sorts as texts without a collation do.
+inline Collation RulesOfKeys(Collation collation) {
+  return collation == kCCollation ? Collation::kDefault : collation;
+}
 // In the parameters of operators: a text under any rules.
 inline constexpr TypeId kAnyCollatedText{kFirstCollatedTypeId};
 

@@ -59,6 +59,15 @@ SqlResult<std::string> QualifyStoredLiteral(TypeId type, std::string literal, Ca
     const bool is_system = name.size() == 1 && FindVirtualTable(kPgCatalogId, name[0]) != nullptr;
     return is_system ? "pg_catalog." + literal : literal;
   }
+  if (type == TypeId::kRegProc) {
+    // The name of several built-in functions means the first.
+    const std::vector<std::string> name = SplitRelationName(literal);
+    const auto all = FindFunctions(name.back());
+    if (all.empty() || (name.size() > 1 && name[0] != "pg_catalog")) return literal;
+    ASSIGN_OR_RETURN(const std::vector<RoutinePtr> own,
+                     view->FindRoutines(SchemaInName(name), name.back()));
+    return own.empty() ? std::to_string(all[0]->oid) : literal;
+  }
   if (type != TypeId::kRegType) return literal;
   // The cast reports what is no type's name.
   const SqlResult<ast::TypeName> parsed = ParseTypeName(literal);

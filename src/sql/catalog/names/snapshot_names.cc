@@ -1,10 +1,12 @@
 #include "sql/catalog/names/snapshot_names.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_join.h"
 #include "base/status_macros.h"
+#include "sql/catalog/access/builtin_objects.h"
 #include "sql/catalog/access/roles.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/signature_text.h"
@@ -75,6 +77,38 @@ void ForEachOtherBuiltin(Visit visit) {
   for (const AggregateDef* const aggregate : AllAggregates()) visit(*aggregate);
   for (const WindowFunctionDef& window : AllWindowFunctions()) visit(window);
   for (const SystemFunction& function : SystemFunctions()) visit(function);
+}
+
+// Counts the signatures that a name reaches, as PostgreSQL declares them.
+SqlResult<size_t> CountOverloads(const Resolver& resolver, const SnapshotNames::Name& name) {
+  const std::string_view schema = SchemaInName(name);
+  ASSIGN_OR_RETURN(const std::vector<SchemaEntry> stored,
+                   resolver.Candidates(NameKind::kRoutine, schema, RoutineKey(name.back())));
+  std::set<std::vector<TypeId>> signatures;
+  for (const SchemaEntry& all : stored) {
+    for (const Routine& routine : AsRoutine(*all.object)->routines)
+      signatures.insert(DeclaredInputs(routine));
+  }
+  // PostgreSQL has defaults in place of the overloads of these too.
+  const bool is_one =
+      name.back().ends_with("_strip_nulls") || name.back().starts_with("pg_logical_slot_");
+  for (const BuiltinFunction& one : AllBuiltinFunctions()) {
+    if (one.name != name.back() || one.is_short_form) continue;
+    bool is_reached = one.schema == (schema.empty() ? "pg_catalog" : schema);
+    if (!one.extension.empty()) {
+      ASSIGN_OR_RETURN(const auto rank, resolver.ExtensionRank(schema, one.extension));
+      const bool is_alone =
+          stored.empty() &&
+          std::ranges::all_of(FindFunctions(one.name), [](const FunctionDef* other) {
+            return !ExtensionOfFunction(*other).empty();
+          });
+      is_reached = rank.has_value() || (is_alone && (is_reached || schema == "public"));
+    }
+    if (!is_reached) continue;
+    signatures.insert(one.params);
+    if (is_one) break;
+  }
+  return signatures.size();
 }
 
 }  // namespace
@@ -261,6 +295,12 @@ SqlResult<uint32_t> SnapshotNames::RoutineOid(std::string_view text) const {
     for (const std::string_view type : *signature.types) {
       ASSIGN_OR_RETURN(const uint32_t oid, TypeOid(type));
       inputs->push_back(TypeId{oid});
+    }
+  } else {
+    ASSIGN_OR_RETURN(const size_t count, CountOverloads(Source(this).resolver(), signature.name));
+    if (count > 1) {
+      return errors::Make(sqlstate::kAmbiguousFunction,
+                          "more than one function named \"" + std::string(text) + "\"");
     }
   }
   ASSIGN_OR_RETURN(const uint32_t described, FindRoutine(signature.name, inputs));

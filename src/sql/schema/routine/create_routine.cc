@@ -217,7 +217,8 @@ class Definer {
     const SqlError error =
         errors::FeatureNotSupported("the names in this body cannot be bound when it is created")
             .WithDetail(bound.error().message);
-    // Release 0.3 accepts such a body.
+    // A restore must accept what a backup has.
+    if (!context_.scope.run_as_owner) return SqlError(error).WithHint("Write it as a string.");
     context_.notice(
         "WARNING",
         SqlError(error).WithHint(

@@ -44,11 +44,14 @@ Candidates CandidatesOf(const Part& part, size_t begin, size_t limit, Scanner* s
 }
 
 // Removes `prefix` from the front of `text`, if it is there in any case.
-bool TakeIgnoringCase(std::string_view prefix, std::string_view* text) {
+bool TakeIgnoringCase(std::string_view prefix, const Options& options, std::string_view* text) {
+  const auto lower = [&](uint32_t c) {
+    return options.only_ascii_has_case && c > 0x7F ? c : LowerOf(c);
+  };
   size_t taken = 0;
   for (size_t at = 0; at < prefix.size();) {
     if (taken == text->size()) return false;
-    if (LowerOf(NextCharacter(prefix, &at)) != LowerOf(NextCharacter(*text, &taken))) return false;
+    if (lower(NextCharacter(prefix, &at)) != lower(NextCharacter(*text, &taken))) return false;
   }
   text->remove_prefix(taken);
   return true;
@@ -189,14 +192,14 @@ bool Divider::RepeatsGroup(const Part& reference, size_t begin, size_t end) {
   if (group.data() == nullptr) return false;
   if (group.empty()) return begin == end;
   std::string_view rest = scanner_.text().substr(begin, end - begin);
-  const bool ignore_case = scanner_.automaton().options.ignore_case;
-  if (!ignore_case && rest.size() % group.size() != 0) return false;
+  const Options& options = scanner_.automaton().options;
+  if (!options.ignore_case && rest.size() % group.size() != 0) return false;
   size_t count = 0;
   for (; !rest.empty() && count < reference.max; ++count) {
     scanner_.Spend(group.size());
     if (rest.starts_with(group)) {
       rest.remove_prefix(group.size());
-    } else if (!ignore_case || !TakeIgnoringCase(group, &rest)) {
+    } else if (!options.ignore_case || !TakeIgnoringCase(group, options, &rest)) {
       return false;
     }
   }

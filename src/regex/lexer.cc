@@ -234,6 +234,7 @@ void Lexer::AddRange(CharRange range, std::vector<CharRange>* ranges) {
   if (range.first > kLastCharacter) return;
   range.last = std::min(range.last, kLastCharacter);
   ranges->push_back(range);
+  if (options_.only_ascii_has_case) range.last = std::min<uint32_t>(range.last, 0x7F);
   Spend(1 + (options_.ignore_case ? AppendOtherCases(range, ranges) / kCharactersPerRange : 0));
 }
 

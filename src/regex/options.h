@@ -15,6 +15,7 @@ struct Options {
 
   Alphabet alphabet = Alphabet::kUnicode;
   bool ignore_case = false;
+  bool only_ascii_has_case = false;
   bool newline_stops_dot = false;  // and negated brackets
   bool line_anchors = false;
   bool literal = false;

@@ -70,8 +70,10 @@ class Re2Writer {
   void WriteConstraint(Constraint constraint, const Node* before, const Node* after) {
     constexpr std::string_view kTexts[] = {"\\A", "\\z", "(?m:^)", "(?m:$)",
                                            "\\b", "\\b", "\\b",    "\\B"};
-    // RE2's \b knows only ASCII, and has no direction.
-    if (constraint >= Constraint::kWordBegin && syntax_.options.alphabet != Alphabet::kAscii) {
+    // RE2's \b knows only ASCII, and has no direction. Its \B also matches inside a character.
+    const Options& options = syntax_.options;
+    const bool text_is_ascii = options.alphabet == Alphabet::kAscii && !options.only_ascii_has_case;
+    if (constraint >= Constraint::kWordBegin && !text_is_ascii) {
       out_.is_exact = false;
       return;
     }

@@ -558,6 +558,7 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   context_.traits.server_topics |= call.function->server_topics;
   RETURN_IF_ERROR(ApplyOutputCasts(context_, name, &args));
   RETURN_IF_ERROR(ApplyRules(rules, &call, &args));
+  RETURN_IF_ERROR(ApplyRulesOfPattern(context_, *call.function, rules, &args));
   RETURN_IF_ERROR(ChoosePatternRules(context_, &call, &args));
   ExprPtr out = MakeFunction(call.function, Type{call.result}, std::move(args), position);
   ASSIGN_OR_RETURN(out, WithSearchRules(context_, WithDomain(std::move(out), domain)));

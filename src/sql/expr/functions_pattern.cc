@@ -9,6 +9,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/regex.h"
 #include "sql/types/text/text_functions.h"
 
 namespace steno::sql {
@@ -36,6 +37,13 @@ Datum LikeIgnoringCase(CallFrame& f) {
   }
   CallFrame frame{lower, 2, f.call, f.context};
   return kMatches ? Call<kernels::Like>(frame) : Not<kernels::Like>(frame);
+}
+
+// Likewise for a regular expression.
+template <Kernel kKernel>
+Datum ByCollation(CallFrame& f) {
+  const RegexCollationScope scope(CollationOf(f.arg_type(1).id) == kCCollation);
+  return kKernel(f);
 }
 
 Datum NoFlags() {
@@ -194,24 +202,26 @@ void AddSearch(std::string_view name, std::vector<TypeId> params, size_t least, 
 }
 
 template <auto kFunction>
-void AddPair(TypeId left, std::string_view name, std::string_view negated, FunctionList* out) {
-  out->push_back(Op(name, {left, kText}, kBool, Call<kFunction>, {}, negated));
-  out->push_back(Op(negated, {left, kText}, kBool, Not<kFunction>, {}, name));
+void AddRegexPair(TypeId left, std::string_view name, std::string_view negated, FunctionList* out) {
+  out->push_back(Op(name, {left, kText}, kBool, ByCollation<Call<kFunction>>, {}, negated));
+  out->push_back(Op(negated, {left, kText}, kBool, ByCollation<Not<kFunction>>, {}, name));
 }
 
 }  // namespace
 
 void AddPatternFunctions(FunctionList* out) {
   for (TypeId left : {kText, kName, kBpchar}) {
-    AddPair<kernels::Like>(left, "~~", "!~~", out);
+    out->push_back(Op("~~", {left, kText}, kBool, Call<kernels::Like>, {}, "!~~"));
+    out->push_back(Op("!~~", {left, kText}, kBool, Not<kernels::Like>, {}, "~~"));
     out->push_back(Op("~~*", {left, kText}, kBool, LikeIgnoringCase<true>, {}, "!~~*"));
     out->push_back(Op("!~~*", {left, kText}, kBool, LikeIgnoringCase<false>, {}, "~~*"));
-    AddPair<kernels::RegexMatches>(left, "~", "!~", out);
-    AddPair<kernels::RegexMatchesI>(left, "~*", "!~*", out);
+    AddRegexPair<kernels::RegexMatches>(left, "~", "!~", out);
+    AddRegexPair<kernels::RegexMatchesI>(left, "~*", "!~*", out);
   }
   out->push_back(Op("~~", {kBytea, kBytea}, kBool, Call<BytesLike>, {}, "!~~"));
   out->push_back(Op("!~~", {kBytea, kBytea}, kBool, Not<BytesLike>, {}, "~~"));
-  out->push_back(Fn("substring", {kText, kText, kText}, kText, Call<SubstringSimilar>));
+  out->push_back(
+      Fn("substring", {kText, kText, kText}, kText, ByCollation<Call<SubstringSimilar>>));
   out->push_back(Fn("like_escape", {kText, kText}, kText, Call<kernels::LikeEscape>));
   out->push_back(Fn("similar_to_escape", {kText, kText}, kText, Call<kernels::SimilarToEscape>));
   out->push_back(Fn("similar_to_escape", {kText}, kText, SimilarWithoutEscape));
@@ -219,24 +229,31 @@ void AddPatternFunctions(FunctionList* out) {
                                  Fn("like_escape", {kBytea, kBytea}, kBytea, LikeEscapeBytes)}) {
     out->emplace_back(def).added_in = ClusterFormat::kBoundRoutines;
   }
-  out->push_back(Fn("regexp_replace", {kText, kText, kText}, kText, ReplaceWithoutFlags));
   out->push_back(
-      Fn("regexp_replace", {kText, kText, kText, kText}, kText, Call<kernels::RegexReplace>));
-  AddSearch("regexp_replace", {kText, kText, kText, kInt4, kInt4, kText}, 4, kText, ReplaceFrom,
-            out);
-  AddSearch("regexp_count", {kText, kText, kInt4, kText}, 2, kInt4, Count, out);
-  AddSearch("regexp_instr", {kText, kText, kInt4, kInt4, kInt4, kText, kInt4}, 2, kInt4, Instr,
-            out);
-  AddSearch("regexp_substr", {kText, kText, kInt4, kInt4, kText, kInt4}, 2, kText, Substr, out);
-  out->push_back(Fn("regexp_like", {kText, kText}, kBool, WithoutFlags<kernels::RegexLike>));
-  out->push_back(Fn("regexp_like", {kText, kText, kText}, kBool, Call<kernels::RegexLike>));
-  out->push_back(Fn("regexp_match", {kText, kText}, kTextArray, WithoutFlags<kernels::RegexMatch>));
-  out->push_back(Fn("regexp_match", {kText, kText, kText}, kTextArray, Call<kernels::RegexMatch>));
+      Fn("regexp_replace", {kText, kText, kText}, kText, ByCollation<ReplaceWithoutFlags>));
+  out->push_back(Fn("regexp_replace", {kText, kText, kText, kText}, kText,
+                    ByCollation<Call<kernels::RegexReplace>>));
+  AddSearch("regexp_replace", {kText, kText, kText, kInt4, kInt4, kText}, 4, kText,
+            ByCollation<ReplaceFrom>, out);
+  AddSearch("regexp_count", {kText, kText, kInt4, kText}, 2, kInt4, ByCollation<Count>, out);
+  AddSearch("regexp_instr", {kText, kText, kInt4, kInt4, kInt4, kText, kInt4}, 2, kInt4,
+            ByCollation<Instr>, out);
+  AddSearch("regexp_substr", {kText, kText, kInt4, kInt4, kText, kInt4}, 2, kText,
+            ByCollation<Substr>, out);
   out->push_back(
-      Fn("regexp_split_to_array", {kText, kText}, kTextArray, WithoutFlags<kernels::RegexSplit>));
+      Fn("regexp_like", {kText, kText}, kBool, ByCollation<WithoutFlags<kernels::RegexLike>>));
   out->push_back(
-      Fn("regexp_split_to_array", {kText, kText, kText}, kTextArray, Call<kernels::RegexSplit>));
-  out->push_back(Fn("substring", {kText, kText}, kText, Call<kernels::RegexSubstring>));
+      Fn("regexp_like", {kText, kText, kText}, kBool, ByCollation<Call<kernels::RegexLike>>));
+  out->push_back(Fn("regexp_match", {kText, kText}, kTextArray,
+                    ByCollation<WithoutFlags<kernels::RegexMatch>>));
+  out->push_back(Fn("regexp_match", {kText, kText, kText}, kTextArray,
+                    ByCollation<Call<kernels::RegexMatch>>));
+  out->push_back(Fn("regexp_split_to_array", {kText, kText}, kTextArray,
+                    ByCollation<WithoutFlags<kernels::RegexSplit>>));
+  out->push_back(Fn("regexp_split_to_array", {kText, kText, kText}, kTextArray,
+                    ByCollation<Call<kernels::RegexSplit>>));
+  out->push_back(
+      Fn("substring", {kText, kText}, kText, ByCollation<Call<kernels::RegexSubstring>>));
 }
 
 }  // namespace steno::sql

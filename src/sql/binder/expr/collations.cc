@@ -10,6 +10,8 @@
 #include "sql/binder/stored/name_log.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
+#include "sql/expr/functions/pattern_calls.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation_names.h"
 
@@ -121,6 +123,48 @@ SqlResult<std::optional<size_t>> FindDeclaredC(const BindContext& context, const
   return rules == kCCollation ? place : std::nullopt;
 }
 
+bool TakesRegex(const FunctionDef& function) {
+  return PatternCallOf(function.name, function.params.size()).has_value() &&
+         function.params[1] == TypeId::kText;
+}
+
+// Looks through COLLATE, and through the translation of SIMILAR TO with the default escape.
+std::optional<std::string_view> ConstantPatternOf(const Expr& e) {
+  const bool translates = e.kind == ExprKind::kFunction &&
+                          e.function->name == "similar_to_escape" && e.args.size() == 1;
+  const bool relabels = e.kind == ExprKind::kCast && e.cast.fn == nullptr;
+  if (translates || relabels) return ConstantPatternOf(*e.args[0]);
+  if (!IsConstant(e) || !IsStringType(e.type.id)) return std::nullopt;
+  return e.value.is_null() ? std::string_view() : e.value.as_string();
+}
+
+// Whether a backslash in the pattern is followed by one of the letters.
+bool HasEscapeAmong(std::string_view pattern, std::string_view letters) {
+  for (size_t i = 0; i + 1 < pattern.size(); ++i) {
+    if (pattern[i] != '\\') continue;
+    if (letters.find(pattern[++i]) != std::string_view::npos) return true;
+  }
+  return false;
+}
+
+// Whether the pattern may ask for the class or the case of a character beyond ASCII.
+bool PatternMayDiffer(const FunctionDef& function, const ExprList& args) {
+  const std::optional<std::string_view> pattern = ConstantPatternOf(*args[1]);
+  if (!pattern.has_value() || (function.name == "substring" && args.size() == 3)) return true;
+  const bool is_ascii =
+      std::ranges::all_of(*pattern, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+  const std::optional<PatternCall> call = PatternCallOf(function.name, args.size());
+  if (!call.has_value()) return !is_ascii;
+  if (pattern->find("[:") != std::string_view::npos || HasEscapeAmong(*pattern, "wWsSmMyYbB"))
+    return true;
+  const std::string_view flags =
+      call->flags.has_value() ? ConstantPatternOf(*args[*call->flags]).value_or("i") : "";
+  const bool may_ignore_case = function.name.ends_with('*') || pattern->starts_with("(?") ||
+                               pattern->starts_with("***") ||
+                               flags.find('i') != std::string_view::npos;
+  return may_ignore_case && (!is_ascii || HasEscapeAmong(*pattern, "uUx0123456789"));
+}
+
 bool IsDefinition(const BindContext& context) {
   return context.mode.prints() || context.names != nullptr;
 }
@@ -148,13 +192,31 @@ SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* writ
 
 SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function, Collation rules,
                               ExprList* args) {
-  // Stored text has no form for it.
-  if (context.mode.in_stored_text || IsDefinition(context) || SearchOf(function) != "ILIKE")
-    return {};
+  const bool is_ilike = SearchOf(function) == "ILIKE";
+  if (context.mode.in_stored_text || (!is_ilike && !TakesRegex(function))) return {};
   ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
-  if (rules == kCCollation || place.has_value())
-    args->back() = WithRules(args->back(), kCCollation);
-  return {};
+  if (rules != kCCollation && !place.has_value()) return {};
+  const bool may_differ = PatternMayDiffer(function, *args);
+  if (!IsDefinition(context)) {
+    if (may_differ || is_ilike) (*args)[1] = WithRules((*args)[1], kCCollation);
+    return {};
+  }
+  if (!may_differ) return {};
+  // Stored text has no form for it: there, even a written COLLATE "C" has no effect on a pattern.
+  return Unsupported("in a definition, this pattern under collation \"C\" is", 0)
+      .WithHint(is_ilike ? "Write lower(..) LIKE lower(..), or COLLATE \"default\"."
+                         : "Use a constant pattern that lists its characters, such as "
+                           "[A-Za-z0-9_], or write COLLATE \"default\".");
+}
+
+bool MayDifferUnderC(const Expr& call) {
+  if (IsRoutineCall(call)) return true;
+  if (call.function == nullptr) return false;
+  const FunctionDef& function = *call.function;
+  if (SearchOf(function) == "ILIKE" || TakesRegex(function))
+    return PatternMayDiffer(function, call.args);
+  constexpr std::string_view kNames[] = {"lower", "upper", "initcap", "casefold"};
+  return std::ranges::count(kNames, function.name) != 0;
 }
 
 ExprPtr WithoutDeclaredRules(ExprPtr arg) {

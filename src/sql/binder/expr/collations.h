@@ -40,6 +40,8 @@ SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* writ
 // The same for ILIKE and regular expressions, after ApplyRules. Does nothing for other functions.
 SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function, Collation rules,
                               ExprList* args);
+// Whether the node is a call that may have another result under "C" than under the default.
+bool MayDifferUnderC(const Expr& call);
 // Returns the argument of a call in stored text, so that an inlined body does not see its "C".
 ExprPtr WithoutDeclaredRules(ExprPtr arg);
 

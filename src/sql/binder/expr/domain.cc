@@ -263,8 +263,9 @@ SqlResult<ExprPtr> CoerceToColumn(BindContext& context, ExprPtr value,
   if (value->domain != 0) {
     const bool is_stored =
         value->kind == ExprKind::kColumn && context.columns.Get(value->index).table_id != 0;
-    const bool is_check = (value->kind == ExprKind::kCase || value->kind == ExprKind::kCheckParts) &&
-                          value->name == NameOfCast(value->domain);
+    const bool is_check =
+        (value->kind == ExprKind::kCase || value->kind == ExprKind::kCheckParts) &&
+        value->name == NameOfCast(value->domain);
     if (!is_stored && !is_check) value = WithDomain(std::move(value), 0);
   }
   return CoerceToDomain(context, std::move(value), column.declared());

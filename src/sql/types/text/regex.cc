@@ -34,16 +34,17 @@ bool NeedsUnicodeClasses(std::string_view pattern, std::string_view text) {
 SqlResult<CompiledRegex> CachedRegex(std::string_view pattern, std::string_view flags, bool unicode,
                                      regex::Need need) {
   thread_local RegexCache<CompiledRegex> cache;
+  const bool is_c = RegexCollationScope::is_c();
+  const auto alphabet = unicode && !is_c ? regex::Alphabet::kUnicode : regex::Alphabet::kAscii;
   const auto compile = [&]() -> SqlResult<CompiledRegex> {
-    ASSIGN_OR_RETURN(
-        const regex::Options options,
-        RegexOptionsOf(flags, unicode ? regex::Alphabet::kUnicode : regex::Alphabet::kAscii));
+    ASSIGN_OR_RETURN(regex::Options options, RegexOptionsOf(flags, alphabet));
+    options.only_ascii_has_case = is_c;
     auto compiled = regex::Regex::Compile(pattern, options, need);
     if (!compiled.has_value()) return FromRegexError(compiled.error());
     return *std::move(compiled);
   };
-  return cache.Get(StrCat(unicode ? 'u' : 'a', static_cast<char>(need), flags, '\0', pattern),
-                   compile);
+  const char rules = is_c ? 'c' : (unicode ? 'u' : 'a');
+  return cache.Get(StrCat(rules, static_cast<char>(need), flags, '\0', pattern), compile);
 }
 
 }  // namespace

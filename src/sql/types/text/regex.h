@@ -1,5 +1,5 @@
 // Regular expressions (regex/regex.h) with SQL's flags and errors. Each thread keeps those that it
-// has compiled last. Internal to the type library; callers use the kernels of text_functions.h.
+// has compiled last. Other modules search with the kernels of text_functions.h.
 #pragma once
 
 #include <cstddef>
@@ -15,6 +15,21 @@ namespace steno::sql {
 
 // 22023 for an unknown letter. "g" is left to the caller.
 SqlResult<regex::Options> RegexOptionsOf(std::string_view flags, regex::Alphabet alphabet);
+
+// Gives the searches of its thread the collation "C" if `is_c`: only ASCII characters then have a
+// class or another case. Must not live across a co_await.
+class RegexCollationScope {
+ public:
+  explicit RegexCollationScope(bool is_c) : before_(std::exchange(is_c_, is_c)) {}
+  ~RegexCollationScope() { is_c_ = before_; }
+  RegexCollationScope(const RegexCollationScope&) = delete;
+
+  static bool is_c() { return is_c_; }
+
+ private:
+  static constinit inline thread_local bool is_c_ = false;
+  bool before_;
+};
 
 // The matches of one pattern in one text, which outlives it.
 class RegexSearcher {

@@ -11,6 +11,7 @@
 
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/access/builtin_objects.h"
 #include "sql/catalog/names/snapshot_names.h"
 #include "sql/schema/name_reader.h"
 #include "sql/schema/routine/routines.h"
@@ -178,6 +179,29 @@ Task<SqlStatus> CheckNoOtherOverloads(const ast::RoutineRef* ref, const FoundRou
   co_return SqlStatus();
 }
 
+// For a name without a schema, which has found `routine` in `schema`. Fails if pg_catalog comes
+// first and has its signature, or has another one and the statement gives none.
+SqlStatus CheckNoBuiltInRival(const ast::RoutineRef& ref, ast::RoutineKind keyword,
+                              const Routine& routine, const std::string& schema,
+                              const SearchPath& path) {
+  if (!ref.arguments.has_value() && keyword == ast::RoutineKind::kProcedure) return {};
+  bool is_hidden = false;
+  for (const BuiltinFunction& one : AllBuiltinFunctions()) {
+    if (one.name != ref.name.name || one.schema != "pg_catalog") continue;
+    if (one.is_short_form || !one.extension.empty()) continue;
+    std::vector<TypeId> inputs = DeclaredInputs(routine);
+    // PostgreSQL declares a variadic parameter as an array.
+    if (one.variadic && inputs != one.params && !inputs.empty())
+      inputs.back() = ElementOf(inputs.back());
+    if (inputs != one.params && !ref.arguments.has_value()) return AmbiguousRoutine(ref, keyword);
+    is_hidden = is_hidden || (inputs == one.params && path.Precedes("pg_catalog", schema));
+  }
+  if (!is_hidden) return {};
+  return errors::InsufficientPrivilege(
+             fmt::format("permission denied: \"{}\" is built in", ref.name.name))
+      .WithHint("Write the schema of your own function.");
+}
+
 }  // namespace
 
 Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* ref,
@@ -210,6 +234,10 @@ Task<SqlResult<std::optional<FoundRoutine>>> FindRoutine(const ast::RoutineRef* 
     SqlStatus selected = co_await BindNames(std::move(select), context);
     CO_RETURN_IF_ERROR(selected);
     if (found.oid == 0) continue;
+    if (searches) {
+      CO_RETURN_IF_ERROR(
+          CheckNoBuiltInRival(*ref, keyword, found.routine(), schemas[i], context->scope.path));
+    }
     if (!ref->arguments.has_value()) {
       CO_RETURN_IF_ERROR(co_await CheckNoOtherOverloads(ref, &found, keyword,
                                                         std::span(schemas).subspan(i), context));

@@ -152,8 +152,11 @@ ObjectOperations RoutineOperations() {
 
 // `error` is why no user-defined function of that name was found.
 static bool MayMeanBuiltinFunction(const ObjectRef& ref, const SqlError& error) {
+  const bool is_hidden =
+      ref.name.schema.empty() && error.sqlstate == sqlstate::kInsufficientPrivilege;
   return ref.routine_kind != ast::RoutineKind::kProcedure &&
-         (IsSystemSchema(ref.name.schema) || error.sqlstate == sqlstate::kUndefinedFunction ||
+         (is_hidden || IsSystemSchema(ref.name.schema) ||
+          error.sqlstate == sqlstate::kUndefinedFunction ||
           error.sqlstate == sqlstate::kInvalidSchemaName);
 }
 

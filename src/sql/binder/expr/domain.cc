@@ -8,11 +8,13 @@
 #include "sql/binder/standalone.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/expr/collate.h"
 #include "sql/expr/eval.h"
 #include "sql/expr/function.h"
 #include "sql/parser/parser.h"
 #include "sql/types/missing_types.h"
 #include "sql/types/own_types.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {
@@ -57,7 +59,9 @@ SqlResult<ExprList> Branches(const TypeDescriptor& domain, const ExprPtr& value,
     for (const TypeDescriptor::Check& check : one->checks) {
       ASSIGN_OR_RETURN(const ExprPtr holds, DomainCheckOf(*one, check, 0, view));
       branches.push_back(IsFalse(Rewrite(holds, [&](const ExprPtr& node) {
-        return node->kind == ExprKind::kColumn ? value : nullptr;
+        // The check keeps its own collation, whatever that of the value is.
+        const Collation rules = CollationOf(node->type.id);
+        return node->kind == ExprKind::kColumn ? WithRules(value, rules) : nullptr;
       })));
       branches.push_back(Failure(domain, check.name, result));
     }
@@ -209,6 +213,10 @@ TableDescriptor ValueTable(Type base) {
   value.id = 1;
   value.name = "value";
   value.type = base;
+  if (CollationOf(base.id) == kCCollation) {
+    value.type = Uncollated(base);
+    value.collation = kCCollationOid;
+  }
   return table;
 }
 

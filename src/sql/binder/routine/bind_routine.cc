@@ -24,6 +24,7 @@
 #include "sql/binder/stored/query_log.h"
 #include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/collate.h"
@@ -37,6 +38,7 @@
 #include "sql/types/coercion.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/collation_names.h"
 #include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
@@ -110,6 +112,14 @@ SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const StoredSql& text, Type t
 
 namespace {
 
+// Signatures have base types without rules. Returns "C" for a domain that has it, else 0.
+SqlResult<DescriptorId> CollationOfDomain(TypeId base, DescriptorId domain, CatalogView* view) {
+  if (domain == 0 || !IsCollatable(base)) return DescriptorId{0};
+  ASSIGN_OR_RETURN(const TypePtr type, view->FindType(StoredDomainOf(domain)));
+  const bool is_c = type != nullptr && CollationOf(type->base.id) == kCCollation;
+  return is_c ? DescriptorId{kCCollationOid} : DescriptorId{0};
+}
+
 // A parameter for a table's row has the type record, which tells no rows apart and has no domains.
 SqlStatus CheckRowArgument(BindContext& context, DescriptorId relation, ExprPtr* arg) {
   const bool runs =
@@ -148,6 +158,33 @@ SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
   const bool keeps_domain = IsPolymorphic(parameter.type.id) || arg->domain == parameter.row_of;
   if (!keeps_domain) arg = WithDomain(std::move(arg), 0);
   return context.mode.in_stored_text ? WithoutDeclaredRules(std::move(arg)) : arg;
+}
+
+// Gives the "C" of their parameters' domains to the arguments that have no collation of their own.
+// A standard body was bound when it was created, so it does not see the "C" of a column.
+SqlResult<ExprList> WithCollationsOfDomains(BindContext& context, ExprList args,
+                                            const CallCandidate& found) {
+  for (size_t i = 0; i < found.domains.size(); ++i) {
+    ASSIGN_OR_RETURN(const DescriptorId collation,
+                     CollationOfDomain(found.types[i], found.domains[i], context.view));
+    if (collation == 0 && found.routine->has_standard_body())
+      args[i] = WithoutDeclaredRules(std::move(args[i]));
+    if (collation == 0 || IsCollated(args[i]->type.id) || CollationOfExpr(*args[i]).oid != 0)
+      continue;
+    ASSIGN_OR_RETURN(const ExprPtr arg, CoerceArgument(context, args[i], found.types[i]));
+    args[i] = DeclaredAs(arg, {arg->type, arg->domain, collation});
+  }
+  return args;
+}
+
+// The result has the collation of the arguments, even if the body does not see it.
+ExprPtr WithCollationOfArguments(const ExprPtr& result, const ExprList& args) {
+  if (!IsCollatable(result->type.id) || IsCollated(result->type.id)) return result;
+  for (const ExprPtr& arg : args) {
+    const uint32_t collation = DeclaredTypeOf(*arg).collation;
+    if (collation != 0) return DeclaredAs(result, {result->type, result->domain, collation});
+  }
+  return result;
 }
 
 // Returns the value of each input parameter, or null if the call leaves it out.
@@ -200,7 +237,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     return errors::DatatypeMismatch(
         "could not determine polymorphic type because input has type unknown");
   }
-  ExprList collated = args;
+  ASSIGN_OR_RETURN(ExprList collated, WithCollationsOfDomains(context_, args, found));
   if (found.all->id >= kFirstUserId)
     RETURN_IF_ERROR(ApplyDeclaredRules(context_, call.written, &collated));
   ASSIGN_OR_RETURN(ExprList values,
@@ -226,6 +263,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   const Type type{ResultBy(rules, concrete->result)};
   ASSIGN_OR_RETURN(ExprPtr result,
                    MakeRoutine(found.all, *found.routine, type, std::move(values), call.position));
+  if (found.routine->has_standard_body()) result = WithCollationOfArguments(result, args);
   // Only the caller knows the domain of a polymorphic result.
   const bool checks = !context_.mode.prints() && !context_.mode.in_stored_text &&
                       context_.names == nullptr && !options_.in_from && !found.routine->returns_set;
@@ -361,7 +399,14 @@ SqlResult<ExprPtr> ExprBinder::MakeRoutine(const RoutinePtr& all, const Routine&
   ExprPtr call =
       MakeRoutineCall(called, std::move(name), RoutineFunction(routine.strict, routine.returns_set),
                       type, std::move(args), position);
-  call = WithDomain(std::move(call), DomainOfSignature(routine.result, routine.result_row_of));
+  const DescriptorId domain = DomainOfSignature(routine.result, routine.result_row_of);
+  ASSIGN_OR_RETURN(const DescriptorId collation, CollationOfDomain(type.id, domain, context_.view));
+  call = DeclaredAs(std::move(call), {type, domain, collation});
+  for (RoutineField& field : result.fields) {
+    if (field.collation != 0) continue;
+    ASSIGN_OR_RETURN(field.collation,
+                     CollationOfDomain(field.type.id, field.domain, context_.view));
+  }
   context_.routine_results.insert_or_assign(routine.oid, std::move(result));
   if (inlined != nullptr) return pending_->written.Note(std::move(inlined), call);
   if (!routine.returns_set) return call;

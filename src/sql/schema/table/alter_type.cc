@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/binder/expr/collations.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/whole_rows.h"
@@ -29,6 +30,7 @@
 #include "sql/types/format_settings.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {
@@ -55,6 +57,14 @@ bool KeepsBytes(const Expr& value, int ordinal) {
   if (value.kind == ExprKind::kColumn) return value.index == ordinal;
   return value.kind == ExprKind::kCast && IsWider(value.args[0]->type, value.type) &&
          KeepsBytes(*value.args[0], ordinal);
+}
+
+SqlResult<bool> DeclaresC(const ColumnDescriptor& column, CatalogView* view) {
+  if (const NamedCollation* const known = FindNamedCollation(column.collation))
+    return known->rules == kCCollation;
+  if (column.collation < kFirstUserId) return false;
+  ASSIGN_OR_RETURN(const Relation own, view->FindRelation(column.collation));
+  return AsCollation(own) != nullptr && AsCollation(own)->rules == kCCollation;
 }
 
 class TypeChange {
@@ -116,6 +126,7 @@ class TypeChange {
                     &constraint.column_ids, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
+      RETURN_IF_ERROR(CheckKeepsCase(**bound));
       constraint.check_expr = StoredText(WithRowLists(*bound, table_));
       if (constraint.validated) checks_.push_back({constraint.name, *std::move(bound)});
     }
@@ -237,6 +248,28 @@ class TypeChange {
     return column.is_virtual ? computed : value;
   }
 
+  // Stored text does not see a column's "C" (ADR 43), so it would miss a change to or from that.
+  SqlStatus CheckKeepsCase(const Expr& stored) const {
+    for (const Conversion& conversion : conversions_) {
+      const auto place = static_cast<size_t>(conversion.ordinal);
+      ASSIGN_OR_RETURN(const bool was_c, DeclaresC(before_.columns[place], context_.view));
+      ASSIGN_OR_RETURN(const bool is_c, DeclaresC(table_.columns[place], context_.view));
+      const auto is_column = [&](const Expr& node) {
+        return node.kind == ExprKind::kColumn && node.index == conversion.ordinal;
+      };
+      const auto depends = [&](const Expr& node) {
+        return MayDifferUnderC(node) && AnyNode(node, is_column);
+      };
+      if (was_c == is_c || !AnyNode(stored, depends)) continue;
+      return errors::FeatureNotSupported(
+                 fmt::format("cannot change the collation of column \"{}\" to or from \"C\"",
+                             table_.columns[place].name))
+          .WithDetail("An index or a check may depend on the case or class of its letters.")
+          .WithHint("Drop that first, and create it again afterwards.");
+    }
+    return {};
+  }
+
   SqlStatus CheckGenerated() const {
     for (const ColumnDescriptor& column : table_.columns) {
       if (!column.computed || column.hidden) continue;
@@ -270,6 +303,7 @@ class TypeChange {
           FormatSettings::Default(), &column, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
+      RETURN_IF_ERROR(CheckKeepsCase(**bound));
       column.default_expr = StoredText(WithRowLists(*bound, table_));
       RETURN_IF_ERROR(CheckIndexesOver(table_, column));
       computed_ = true;

@@ -21,6 +21,7 @@
 #include "sql/types/io.h"
 #include "sql/types/limits.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/collation_names.h"
 
 namespace steno::sql {
 namespace {
@@ -319,7 +320,9 @@ SqlStatus AddColumns(const std::vector<ViewColumn>& columns, const ast::Names& n
     column.name = i < names.size() ? names[i] : columns[i].name;
     column.domain = columns[i].domain;
     column.collation = columns[i].collation;
-    column.type = column.collation == 0 ? columns[i].type : TypeOfColumnFor(columns[i].type);
+    if (column.collation == 0 && CollationOf(columns[i].type.id) == kCCollation)
+      column.collation = kCCollationOid;
+    column.type = TypeOfColumnFor(columns[i].type);
     RETURN_IF_ERROR(CheckColumnType(column));
     if (table->FindColumn(column.name) != nullptr) return errors::DuplicateColumn(column.name);
     table->columns.push_back(std::move(column));

@@ -125,7 +125,11 @@ SqlStatus CopyOf(const ast::Names& from, CatalogView* view, CollationDescriptor*
 SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
                        const SchemaContext& context) {
   column->collation = 0;
-  if (collation.empty()) return {};
+  if (collation.empty()) {
+    // The type may be that of a domain.
+    const bool is_c = CollationOf(column->type.id) == kCCollation;
+    return is_c ? SetCollation({"pg_catalog", "C"}, column, context) : SqlStatus();
+  }
   if (!IsCollatable(column->type.id) && !IsStringType(column->type.id) &&
       column->type.id != kCitextType) {
     return errors::DatatypeMismatch("collations are not supported by type " +

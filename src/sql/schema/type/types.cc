@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/binder/expr/collations.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
 #include "sql/catalog/dependencies.h"
@@ -28,11 +29,17 @@ SqlError Exists(std::string_view what, std::string_view name) {
                       fmt::format("{} \"{}\" already exists", what, name));
 }
 
+// Unlike a column, a domain or a field stores no collation's id, so its type has the rules of "C".
 SqlResult<Type> CollatedType(const ast::Names& collation, Type type, const SchemaContext& context) {
   ColumnDescriptor column;
   column.type = type;
+  if (collation.empty()) return type;
   RETURN_IF_ERROR(SetCollation(collation, &column, context));
-  return column.type;
+  // Nodes of release 0.5 would apply them to the checks of the domain.
+  ASSIGN_OR_RETURN(const ClusterFormat format, context.view->Format());
+  if (!IsCollatable(type.id) || format < ClusterFormat::kNinth) return column.type;
+  ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(collation, context.view));
+  return Type{WithCollation(type.id, found.rules), type.typmod};
 }
 
 SqlStatus CheckLabel(const std::string& label) {
@@ -400,8 +407,11 @@ SqlStatus AddCheck(const ast::Constraint& constraint, TypeDescriptor* domain,
   check.name = CheckName(*domain, constraint.name);
   check.validated = !constraint.attributes.not_valid;
   RETURN_IF_ERROR(CheckConstraintNameIsFree(check.name, *domain));
-  RETURN_IF_ERROR(BindDomainCheck(*constraint.expr, domain->base, *context.eval->settings,
-                                  context.view, &check.expr));
+  // As in PostgreSQL, VALUE has the "C" of the domain below, and not that of its own.
+  const bool is_own_c = CollationOf(domain->base.id) == kCCollation && domain->base_domain == 0;
+  const Type value = is_own_c ? Uncollated(domain->base) : domain->base;
+  RETURN_IF_ERROR(
+      BindDomainCheck(*constraint.expr, value, *context.eval->settings, context.view, &check.expr));
   domain->checks.push_back(std::move(check));
   return {};
 }

@@ -34,6 +34,7 @@ CREATE TABLE lees PARTITION OF parts FOR VALUES IN ('Lee');
 CREATE TABLE others PARTITION OF parts DEFAULT;
 CREATE INDEX ON parts (name_in(t));
 INSERT INTO parts VALUES ('Mrs Lee'), ('Mr Lee');
+CREATE TABLE notes (t text CHECK (t ~ '\bMr'));
 CREATE VIEW old_syntax AS SELECT 'a cat' ~ '\bcat\b' AS word, substring('abc', '2', '1') AS letter
 """
 PROBLEMS = ("SELECT string_agg(p, ', ' ORDER BY p) FROM (SELECT split_part(problem, ' of public', 1) AS p "
@@ -77,6 +78,9 @@ class PatternUpgradeTest(unittest.TestCase):
         self.assertEqual("t|b", node.sql("TABLE old_syntax"))
 
     def check_conflicts_wait_for_the_user(self, node: c.Node) -> None:
+        # Otherwise a dump would lack it.
+        valid = node.sql("SELECT indisvalid FROM pg_index WHERE indexrelid = 'apart'::regclass")
+        self.assertEqual("t", valid)
         for write in ("INSERT INTO twins VALUES (4, 'Mr Kim')",
                       "INSERT INTO twins VALUES (4, 'Mr s Kim') ON CONFLICT DO NOTHING",
                       "UPDATE twins SET t = 'Mr Kim' WHERE id = 2",
@@ -133,6 +137,8 @@ class PatternUpgradeTest(unittest.TestCase):
             self.check_conflicts_wait_for_the_user(upgraded)
             self.check_the_remedies(upgraded)
             self.check_dumps_as_today(upgraded)
+        steno(node, "restore", f"--from={place}", "--table=notes", "--as=old_notes")
+        self.check_fails(node, "23514", "INSERT INTO old_notes VALUES ('xMr Li')")
 
 
 if __name__ == "__main__":

@@ -18,6 +18,7 @@
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/snapshot/snapshot_of.h"
+#include "sql/catalog/upgrade/pattern_users.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/extension_names.h"
@@ -46,6 +47,12 @@ std::string_view FromUsingOn(std::string_view definition) {
     if (definition.front() == '"') quoted = !quoted;
   }
   return definition;
+}
+
+// No upgrade step has run on the catalog of a backup.
+sql::TablePtr WithCurrentSpellings(sql::TablePtr table) {
+  sql::WordBoundaryRespeller respeller;
+  return sql::AsTable(sql::VisitReferences(sql::Relation(std::move(table)), &respeller));
 }
 
 // The backup's catalog would print the old names of the table's sequences.
@@ -175,7 +182,9 @@ class TableDefinition::Names final : public sql::RegNames {
 
 TableDefinition::TableDefinition(std::shared_ptr<const sql::CatalogSnapshot> catalog,
                                  sql::TablePtr table, std::shared_ptr<Names> names)
-    : catalog_(std::move(catalog)), table_(std::move(table)), names_(std::move(names)) {
+    : catalog_(std::move(catalog)),
+      table_(WithCurrentSpellings(std::move(table))),
+      names_(std::move(names)) {
   format_.reg_names = names_.get();
   format_.own_types = names_.get();
 }
@@ -417,7 +426,7 @@ void TableDefinition::AddIndexes(const sql::TableDescriptor& shown,
                                  const std::vector<uint32_t>& with_constraint, bool renamed) {
   for (const sql::IndexDescriptor& index : shown.indexes) {
     const bool own = shown.IsNamed(index) && !index.primary &&
-                     index.state == sql::ElementState::kPublic &&
+                     (index.state == sql::ElementState::kPublic || index.stale) &&
                      std::ranges::count(with_constraint, index.id) == 0;
     if (!own || !sql::IsShown(shown, index)) continue;
     const std::string text =

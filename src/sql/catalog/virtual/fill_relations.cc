@@ -469,7 +469,8 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
           .Bool("indisexclusion",
                 constrained && key->kind == ConstraintDescriptor::Kind::kExclusion)
           .Bool("indimmediate", !constrained || !key->deferrable)
-          .Bool("indisvalid", index.state == ElementState::kPublic)
+          // pg_dump leaves out an invalid index, and with it the constraint.
+          .Bool("indisvalid", index.state == ElementState::kPublic || index.stale)
           .Bool("indisready", true)
           .Bool("indislive", true)
           .Bool("indisreplident", index.oid == table.identity_index)

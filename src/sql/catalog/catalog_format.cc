@@ -1,4 +1,6 @@
-// The cluster format as a transaction sees it, for CatalogView::Format.
+#include "sql/catalog/catalog_format.h"
+
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -9,6 +11,11 @@
 #include "sql/types/errors.h"
 
 namespace steno::sql {
+
+bool RestsOnOldFormat(std::span<const kv::Guard> name_guards) {
+  static const auto* const key = new kv::Key(kv::keys::Setting(kv::kFormat.name));
+  return std::ranges::count(name_guards, *key, &kv::Guard::key) > 0;
+}
 
 // Finalizing changes the format and the descriptors in one transaction, so the format has to come
 // from the same snapshot as they do. The node's copy of the setting may lag or lead.

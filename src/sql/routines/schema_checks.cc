@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/catalog_format.h"
 #include "sql/session/retry/retry_policy.h"
 #include "sql/types/errors.h"
 
@@ -46,7 +47,7 @@ bool SchemaChecks::IsChecked(const kv::Guard& name) const {
 bool SchemaChecks::AreChecked(const std::vector<Dependency>& objects,
                               const std::vector<kv::Guard>& names) const {
   // A historical transaction has a catalog of its own.
-  if (objects.empty() || txn_.is_historical()) return true;
+  if ((objects.empty() && !RestsOnOldFormat(names)) || txn_.is_historical()) return true;
   const auto is_checked = [this](const auto& one) { return IsChecked(one); };
   if (std::ranges::all_of(objects, is_checked) && std::ranges::all_of(names, is_checked)) {
     return true;

@@ -8,6 +8,7 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/standalone.h"
+#include "sql/catalog/catalog_format.h"
 #include "sql/catalog/temporary.h"
 #include "sql/exec/quick_point.h"
 #include "sql/parser/literals.h"
@@ -285,6 +286,11 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
 
 Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(PreparedStatement* statement,
                                                    const std::vector<Datum>* parameters) {
+  if (HasPlan(*statement) && RestsOnOldFormat(statement->plan->name_guards)) {
+    CO_ASSIGN_OR_RETURN(const bool current,
+                        co_await catalog_.AreCurrent({}, statement->plan->name_guards));
+    if (!current) statement->plan = nullptr;
+  }
   const SqlStatus planned = co_await EnsurePlan(statement);
   // It is not retried, so its client would get the error that only asks for a retry.
   if (!planned.has_value() && planned.error().sqlstate == sqlstate::kQueryCanceled) {

@@ -127,10 +127,16 @@ class PatternUpgradeTest(unittest.TestCase):
             both = "EXECUTE direct; SELECT name_in('Mrs Lee')"
             self.assertEqual("s Lee\ns Lee", client.run(both))
             self.assertEqual("", node.sql(PROBLEMS))
+            index = f"CREATE INDEX own_name ON own (({NAME}))"
+            client.run(f"CREATE TEMP TABLE own AS SELECT 'Mrs Lee' AS t; {index}")
+            query = f"SET enable_seqscan = off; SELECT t FROM own WHERE {NAME} = 'Lee'"
+            self.assertEqual("", client.run(query))
             steno(node, "cluster", "finalize")
             # Whether or not the repair has ended.
             self.check_fails(node, "55000|23505", "INSERT INTO guests VALUES (4, 'Mr Lee')")
             self.assertEqual("Lee\nLee", client.run(both))
+            self.assertIn("55000", client.run(query))
+            self.assertEqual("Mrs Lee", client.run(f"DROP INDEX own_name; {index}; {query}"))
 
         for upgraded in (node, other.nodes[0]):
             self.check_repaired(upgraded)

@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/extensions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/upgrade/pattern_users.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/exec/write/open_writers.h"
 #include "sql/schema/access/privileges.h"
@@ -371,6 +372,8 @@ void Put(Relation relation, SchemaContext* context) {
 
 void PutTable(TableDescriptor table, SchemaContext* context) {
   ++table.version;
+  if (IsTemporary(table.id) && context->format < ClusterFormat::kNinth)
+    MarkTemporaryPatterns(&table);
   Put(std::make_shared<const TableDescriptor>(WithKeyVersions(std::move(table), *context)),
       context);
 }

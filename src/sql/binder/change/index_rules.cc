@@ -13,8 +13,10 @@
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/rows/row_version.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/temporary.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -172,6 +174,18 @@ SqlResult<std::vector<IndexRecheck>> IndexRechecksOf(const TableDescriptor& tabl
   return rechecks;
 }
 
+// Finalizing an upgrade repairs only the indexes of permanent tables (upgrade/pattern_users.h).
+SqlStatus CheckTemporaryIsCurrent(const TableDescriptor& table, const ColumnDescriptor& column,
+                                  CatalogView* view) {
+  if (!column.has_old_patterns || !IsTemporary(table.id) || view == nullptr) return {};
+  if (!view->scope().loads_format) return {};
+  ASSIGN_OR_RETURN(const ClusterFormat format, view->Format());
+  if (format < ClusterFormat::kNinth) return {};
+  return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
+                      "temporary table \"" + table.name + "\" has an index from before the upgrade")
+      .WithHint("Drop its indexes on expressions, and create them again.");
+}
+
 }  // namespace
 
 SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table, CatalogView* view,
@@ -179,6 +193,7 @@ SqlResult<std::vector<Assignment>> IndexedValuesOf(const TableDescriptor& table,
   std::vector<Assignment> values;
   for (size_t i = 0; i < table.columns.size(); ++i) {
     if (!table.columns[i].only_in_indexes() || table.columns[i].id == kRowVersionId) continue;
+    RETURN_IF_ERROR(CheckTemporaryIsCurrent(table, table.columns[i], view));
     ASSIGN_OR_RETURN(ExprPtr value, ComputationOf(table.columns[i], table, view, sponsor));
     if (view != nullptr) RETURN_IF_ERROR(LoadCountedFields(*value, view));
     values.push_back({static_cast<int>(i), std::move(value)});

@@ -312,6 +312,14 @@ void MarkPatternChanges(const PatternUsers& users, TypeDescriptor* domain) {
   }
 }
 
+void MarkTemporaryPatterns(TableDescriptor* table) {
+  for (ColumnDescriptor& column : table->columns) {
+    if (!column.only_in_indexes()) continue;
+    column.has_old_patterns = OwnChangeOf(column.default_expr) != PatternChange::kNone ||
+                              column.default_expr.Find(Reference::Kind::kRoutine).has_value();
+  }
+}
+
 void WordBoundaryRespeller::VisitSql(const ReferenceOwner&, StoredSql* sql) {
   if (sql->form() != StoredSql::Form::kExpression) return;
   if (!MentionsWord(sql->bytes(), "\\b") && !MentionsWord(sql->bytes(), "\\B")) return;

@@ -29,6 +29,9 @@ class PatternUsers {
 // Returns the OIDs of the indexes, which have to be repaired.
 std::vector<DescriptorId> MarkPatternChanges(const PatternUsers& users, TableDescriptor* table);
 void MarkPatternChanges(const PatternUsers& users, TypeDescriptor* domain);
+// No upgrade step reaches a temporary table, so its indexed expressions are marked when it is
+// defined before finalizing. Any call of a user's function counts.
+void MarkTemporaryPatterns(TableDescriptor* table);
 
 // Writes \y for \b in the constant patterns of expressions. They are shown as they are stored, and
 // a dump must have today's syntax.

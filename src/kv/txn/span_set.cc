@@ -21,6 +21,10 @@ size_t CommonPrefix(KeyView a, KeyView b) {
 
 // The key's index, or its kind of system or catalog record. Empty outside of these.
 KeyView RegionOf(KeyView key) {
+  // Each setting is a kind of its own. Some are written every few seconds, so a long transaction
+  // whose reads grew over them could never commit.
+  static const Key& setting = *new Key(kv::keys::Setting(""));
+  if (key.starts_with(kv::keys::IndexPrefixOf(setting))) return key;
   const bool is_known = key.starts_with(kv::keys::kTablePrefix) ||
                         key.starts_with(kv::keys::kCatalogPrefix) ||
                         key.starts_with(kv::keys::kSystemPrefix);

@@ -263,6 +263,13 @@ TEST(SpanSet, NeverGrowsOverTheRecordsOfLoads) {
   EXPECT_FALSE(set.Contains(kv::LoadKeyPrefix() + "r"));
 }
 
+TEST(SpanSet, NeverGrowsOverOtherSettings) {
+  SpanSet set(2);
+  for (const char* name : {"a", "c", "e"}) set.Add(kv::Span::Point(kv::keys::Setting(name)));
+  EXPECT_FALSE(set.Contains(kv::keys::Setting("b")));
+  EXPECT_FALSE(set.Contains(kv::keys::Setting("d")));
+}
+
 TEST(SpanSet, NeverGrowsOverOtherTables) {
   SpanSet set(8);
   for (uint64_t table = 100; table < 300; table += 2) {

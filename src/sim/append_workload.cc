@@ -1,5 +1,6 @@
 #include "sim/append_workload.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 
@@ -17,6 +18,17 @@ constexpr int64_t kNewsTravelsNs = 3'000'000;
 
 kv::Key AppendWorkload::KeyOf(int64_t list) const {
   return WorkloadKey(is_strict() ? kStrictAppendTable : kAppendTable, list);
+}
+
+// Timestamps in the wrong order are far more common than a reader that is there to see it.
+void AppendWorkload::NoteCommit(const AppendTxn& txn, kv::Timestamp committed_at) {
+  if (!is_strict() || txn.appends.empty()) return;
+  const auto is_later = [committed_at](const auto& one) { return one.second > committed_at; };
+  const auto ended_before = commits_by_end_ns_.lower_bound(txn.began_ns);
+  if (std::any_of(commits_by_end_ns_.begin(), ended_before, is_later)) {
+    ++counters()["append: commits below an earlier one"];
+  }
+  commits_by_end_ns_.emplace(txn.ended_ns, committed_at);
 }
 
 Task<bool> AppendWorkload::Setup(Gateway) {
@@ -62,6 +74,7 @@ Task<void> AppendWorkload::RunOp(OpContext context) {
     if (order_ == Order::kStrict) co_await context.gateway.db->AwaitClocksPast(*committed);
     const int64_t travels_ns = order_ == Order::kStrict ? 0 : kNewsTravelsNs;
     if (is_strict()) history_[at].ended_ns = context.now_ns() + travels_ns;
+    NoteCommit(history_[at], *committed);
     ++counters()["append: transactions"];
     history_[at].outcome = Outcome::kOk;
   } else {

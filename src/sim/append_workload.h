@@ -32,11 +32,13 @@ class AppendWorkload : public Workload {
  private:
   bool is_strict() const { return order_ != Order::kSerializable; }
   kv::Key KeyOf(int64_t list) const;
+  void NoteCommit(const AppendTxn& txn, kv::Timestamp committed_at);
 
   const int lists_;
   const Order order_;
   std::vector<AppendTxn> history_;
   std::map<int64_t, std::vector<int64_t>> final_;
+  std::multimap<int64_t, kv::Timestamp> commits_by_end_ns_;
   int64_t next_value_ = 1;
 };
 

@@ -143,7 +143,15 @@ TEST(SimSeeds, FewEnoughForSanitizers) {
 }
 
 TEST(SimSeeds, RealTimeOrderWithoutASetting) {
-  EXPECT_EQ(RunSeeds(38001, ScaledSeeds(12), {"offset", "split"}, {"append_ordered"}), 0);
+  const std::string reversed = "append: commits below an earlier one";
+  Counters ordered;
+  EXPECT_EQ(RunSeeds(38001, ScaledSeeds(12), {"offset", "split"}, {"append_ordered"}, &ordered), 0);
+  EXPECT_EQ(ordered[reversed], 0U);
+  Counters impatient;
+  for (uint64_t seed = 38001; seed < 38041 && impatient[reversed] == 0; ++seed) {
+    RunSeeds(seed, 1, {"offset", "split"}, {"append_impatient"}, &impatient);
+  }
+  EXPECT_GT(impatient[reversed], 0U);
   const Names faults = {"offset", "skew", "strobe", "jump", "crash", "pause", "partition"};
   EXPECT_EQ(RunSeeds(38051, ScaledSeeds(12), faults, {"append_ordered"}), 0);
 }

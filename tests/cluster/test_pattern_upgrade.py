@@ -8,7 +8,7 @@ from harness import cluster as c
 from harness.stores import STORES
 from test_stores import steno
 
-# Of 'Mrs Lee', release 0.5 captures 's Lee' and PostgreSQL 'Lee'.
+# Release 0.5 captures 's Lee' of 'Mrs Lee', and PostgreSQL 'Lee'.
 NAME = r"(regexp_match(t, '^(Mr|Mrs) ?(.*)$'))[2]"
 DEFINITIONS = rf"""
 CREATE FUNCTION name_in(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN {NAME}; END $$;

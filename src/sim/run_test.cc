@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "base/log_options.h"
+#include "sim/append_history.h"
 #include "sim/workload.h"
 
 namespace steno::sim {
@@ -144,18 +145,25 @@ TEST(Sim, FindsMistakesOfWhoCoordinates) {
   }
 }
 
-// With skewed clocks, about one seed in 60 has the anomaly that the commit wait prevents.
+// A reader sees the second of two appends, but not the first. Runs without the commit wait have
+// that too rarely, so SimSeeds.RealTimeOrderWithoutASetting compares their timestamps.
 TEST(Sim, FindsCommitsOutOfRealTimeOrder) {
-  SimOptions options = Quiet();
-  options.ops = 400;
-  options.faults = {"skew"};
-  options.workloads = {"append_impatient"};
-  uint64_t seed = 1;
-  while (RunSeed(options, seed).violations.empty()) ASSERT_LT(++seed, 1000u);
-  for (const char* const workload : {"append_ordered", "append_strict"}) {
-    options.workloads = {workload};
-    EXPECT_THAT(RunSeed(options, seed).violations, IsEmpty()) << workload;
-  }
+  std::vector<AppendTxn> history(3);
+  for (AppendTxn& txn : history) txn.outcome = Outcome::kOk;
+  history[0].reads.push_back({0, {}});
+  history[0].appends.push_back({0, 1});
+  history[1].reads.push_back({1, {}});
+  history[1].appends.push_back({1, 2});
+  history[1].began_ns = 20;
+  history[2].reads.push_back({0, {}});
+  history[2].reads.push_back({1, {2}});
+  std::map<int64_t, std::vector<int64_t>> lists;
+  lists[0].push_back(1);
+  lists[1].push_back(2);
+  history[0].ended_ns = 30;
+  EXPECT_THAT(CheckAppends(history, lists), IsEmpty());
+  history[0].ended_ns = 10;
+  EXPECT_FALSE(CheckAppends(history, lists).empty());
 }
 
 TEST(Sim, RefusesNamesThatDoNotExist) {

@@ -1,5 +1,6 @@
-"""Regular expressions follow release 0.5 until the upgrade is finalized. Finalizing, or restoring a
-backup from before it, repairs the indexes whose values change, and lists the other definitions."""
+"""Regular expressions, overloads and collation "C" follow release 0.5 until the upgrade is finalized.
+Finalizing, or restoring a backup from before it, repairs the indexes whose values change, and lists the
+other definitions."""
 
 import tarfile
 import unittest
@@ -41,6 +42,39 @@ PROBLEMS = ("SELECT string_agg(p, ', ' ORDER BY p) FROM (SELECT split_part(probl
             "FROM steno.problems WHERE problem LIKE '%regular expression%') AS listed")
 LASTING = "Check is_named, Generated column stored, {}The partition key"
 
+BODIES = """
+CREATE TABLE people (id int PRIMARY KEY, c text COLLATE "C", t text);
+CREATE DOMAIN code AS text;
+CREATE FUNCTION kind(text) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT 'text' $$;
+CREATE FUNCTION kind(code) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT 'code' $$;
+CREATE FUNCTION of_code(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+    AS $$ DECLARE v code := t; BEGIN RETURN kind(v); END $$;
+CREATE FUNCTION of_type(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+    AS $$ DECLARE v code := t; BEGIN RETURN pg_typeof(v); END $$;
+CREATE FUNCTION small(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN lower(t); END $$;
+CREATE FUNCTION of_row(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+    AS $$ DECLARE p people; BEGIN p.c := t; RETURN lower(p.c); END $$;
+CREATE FUNCTION passed_on(t text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+    AS $$ DECLARE p people; BEGIN p.c := t; RETURN small(p.c); END $$;
+CREATE FUNCTION is_like(t text) RETURNS bool IMMUTABLE LANGUAGE plpgsql
+    AS $$ BEGIN RETURN t ILIKE 'é'; END $$;
+CREATE FUNCTION written(t text) RETURNS bool IMMUTABLE LANGUAGE sql AS $$ SELECT t COLLATE "C" ILIKE 'é' $$;
+CREATE UNIQUE INDEX by_code ON people (of_code(t));
+CREATE INDEX by_type ON people (of_type(t));
+CREATE INDEX by_row ON people (of_row(t));
+CREATE INDEX by_passed_on ON people (passed_on(t));
+CREATE INDEX by_argument ON people (is_like(t COLLATE "C"));
+CREATE INDEX by_written ON people (written(t));
+CREATE INDEX unchanged ON people (small(c), lower(c), kind(t));
+INSERT INTO people VALUES (1, 'É', 'É');
+
+CREATE TABLE marks (t text CONSTRAINT is_text CHECK (of_code(t) = 'text'),
+                    stored text GENERATED ALWAYS AS (of_row(t)) STORED,
+                    same text GENERATED ALWAYS AS (small(t)) STORED CHECK (kind(t) = small('TEXT')))
+"""
+RESULTS = """SELECT of_code(t), of_type(t), of_row(t), passed_on(t), is_like(t COLLATE "C"), written(t)
+             FROM people"""
+
 
 class PatternUpgradeTest(unittest.TestCase):
     def new_cluster(self) -> c.Cluster:
@@ -48,7 +82,7 @@ class PatternUpgradeTest(unittest.TestCase):
         cluster.nodes[0].environment["STENO_REGION"] = "eu"  # for the tablespaces of the store
         return cluster
 
-    def old_cluster(self) -> c.Cluster:
+    def old_cluster(self, definitions: str) -> c.Cluster:
         """Has the definitions, and is not finalized."""
         cluster = self.new_cluster()
         node = cluster.nodes[0]
@@ -57,7 +91,7 @@ class PatternUpgradeTest(unittest.TestCase):
         node.start()
         cluster.wait_serving(node)
         node.sql("DROP EVENT TRIGGER no_drops")  # the store has it
-        node.sql(DEFINITIONS)
+        node.sql(definitions)
         return cluster
 
     def check_fails(self, node: c.Node, state: str, sql: str) -> None:
@@ -114,7 +148,7 @@ class PatternUpgradeTest(unittest.TestCase):
         node.sql(f"CREATE TABLE words (t text {check}); CREATE TABLE alike (LIKE guests INCLUDING ALL)")
 
     def test_finalizing_and_restoring(self) -> None:
-        cluster = self.old_cluster()
+        cluster = self.old_cluster(DEFINITIONS)
         node = cluster.nodes[0]
         place = cluster.directory / "backup"
         steno(node, "backup", f"--to={place}")
@@ -145,6 +179,21 @@ class PatternUpgradeTest(unittest.TestCase):
             self.check_dumps_as_today(upgraded)
         steno(node, "restore", f"--from={place}", "--table=notes", "--as=old_notes")
         self.check_fails(node, "23514", "INSERT INTO old_notes VALUES ('xMr Li')")
+
+    def test_bodies_that_use_domains_and_collation_c(self) -> None:
+        node = self.old_cluster(BODIES).nodes[0]
+        with c.Client(node) as client:
+            self.assertEqual("text|text|é|é|t|t", client.run(RESULTS))
+            self.assertEqual("", node.sql(PROBLEMS))
+            steno(node, "cluster", "finalize")
+            self.assertEqual("code|code|É|É|f|f", client.run(RESULTS))
+        listed = "Check is_text, Generated column stored"
+        c.wait_until(lambda: node.sql(PROBLEMS) == listed, 90, "the indexes are repaired", interval_s=0.5)
+        self.check_fails(node, "23505.*by_code", "INSERT INTO people VALUES (2, 'x', 'x')")
+        query = "SELECT id FROM people WHERE written(t) = 'f'"
+        self.assertIn("by_written", node.sql(f"SET enable_seqscan = off; EXPLAIN {query}"))
+        self.assertEqual("1", node.sql(f"SET enable_seqscan = off; {query}"))
+        self.assertEqual("", node.sql("CHECK DATABASE"))
 
 
 if __name__ == "__main__":

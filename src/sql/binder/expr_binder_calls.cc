@@ -519,6 +519,13 @@ SqlResult<ExprPtr> ExprBinder::BindBuiltInCall(const ast::FunctionCall& e, const
   if (IsUntyped(*e.args[0].value)) {
     return MakeConstant(call->type, Datum::Int(static_cast<int64_t>(TypeId::kUnknown)));
   }
+  const Expr& value = *call->args[0];
+  // Release 0.5 tells only the domain of a column or a cast.
+  if (value.domain != 0 && value.kind != ExprKind::kColumn &&
+      e.args[0].value->kind != ast::ExprKind::kTypeCast && context_.view != nullptr) {
+    ASSIGN_OR_RETURN(const bool is_old, FollowsOldNames(context_.view));
+    if (is_old) return call;
+  }
   return WithDeclaredType(std::move(call));
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sql/binder/stored/name_log.h"
+#include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/functions/pattern_calls.h"
@@ -165,6 +166,13 @@ bool PatternMayDiffer(const FunctionDef& function, const ExprList& args) {
   return may_ignore_case && (!is_ascii || HasEscapeAmong(*pattern, "uUx0123456789"));
 }
 
+// Until the upgrade is finalized, a function whose body is a string must mean what it does on the
+// nodes of release 0.5, because an index may call it (catalog/upgrade/declared_type_users.h).
+SqlResult<bool> IgnoresDeclaredC(const BindContext& context) {
+  if (context.view == nullptr) return false;
+  return FollowsOldNames(context.view);
+}
+
 bool IsDefinition(const BindContext& context) {
   return context.mode.prints() || context.names != nullptr;
 }
@@ -181,6 +189,8 @@ SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* writ
     return {};
   ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
   if (!place.has_value()) return {};
+  ASSIGN_OR_RETURN(const bool is_ignored, IgnoresDeclaredC(context));
+  if (is_ignored) return {};
   ExprPtr& arg = (*args)[*place];
   auto collated =
       std::make_shared<Expr>(*MakeCollate(arg, kCCollationOid, kCCollation, arg->position));
@@ -198,7 +208,8 @@ SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function,
   if (rules != kCCollation && !place.has_value()) return {};
   const bool may_differ = PatternMayDiffer(function, *args);
   if (!IsDefinition(context)) {
-    if (may_differ || is_ilike) (*args)[1] = WithRules((*args)[1], kCCollation);
+    ASSIGN_OR_RETURN(const bool is_ignored, IgnoresDeclaredC(context));
+    if (!is_ignored && (may_differ || is_ilike)) (*args)[1] = WithRules((*args)[1], kCCollation);
     return {};
   }
   if (!may_differ) return {};

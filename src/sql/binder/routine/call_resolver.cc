@@ -230,6 +230,12 @@ SqlResult<bool> DropHiddenCast(const std::string& name, CatalogView* view,
   return true;
 }
 
+// Whether the overload is chosen as in release 0.5, which tells domains by the arguments' syntax.
+SqlResult<bool> ChoosesAsStoredText(const RoutineCallText& call, CatalogView* view) {
+  if (call.is_stored) return true;
+  return FollowsOldNames(view);
+}
+
 }  // namespace
 
 std::vector<std::span<const TypeId>> ParameterListsOf(const std::vector<CallCandidate>& all) {
@@ -408,13 +414,14 @@ SqlStatus CallResolver::PlaceExtensions() {
 
 SqlStatus CallResolver::AddDistances() {
   if (routines_.size() + built_ins_.size() < 2) return {};
+  ASSIGN_OR_RETURN(const bool is_old, ChoosesAsStoredText(call_, context_.view));
   for (size_t i = 0; i < args_.size(); ++i) {
     if (!IsRowType(types_[i])) continue;
-    const TypeId type = call_.is_stored ? types_[i] : DeclaredTypeIdOf(*args_[i]);
+    const TypeId type = is_old ? types_[i] : DeclaredTypeIdOf(*args_[i]);
     RETURN_IF_ERROR(AddRowDistances(i, type, binder_.FieldsOf(args_[i], call_.position),
                                     context_.view, &routines_));
   }
-  if (call_.is_stored) AddStoredDomainDistances(context_, call_, args_, &routines_);
+  if (is_old) AddStoredDomainDistances(context_, call_, args_, &routines_);
   return {};
 }
 
@@ -439,6 +446,13 @@ SqlResult<std::optional<ChosenRoutine>> CallResolver::Choose() {
     if (has_built_in_name_) return none;
     const RoutineDescriptor* const known = schema_ == kByIdSchema ? named_[0].get() : nullptr;
     return errors::UndefinedFunction(SignatureOfCall(call_, args_, known)).At(call_.position);
+  }
+  if (routines_.size() + built_ins_.size() > 1) {
+    ASSIGN_OR_RETURN(const bool is_old, ChoosesAsStoredText(call_, context_.view));
+    if (is_old) {
+      std::ranges::fill(domains_, DescriptorId{0});
+      for (CallCandidate& one : routines_) std::ranges::fill(one.domains, DescriptorId{0});
+    }
   }
   RETURN_IF_ERROR(PlaceExtensions());
   RETURN_IF_ERROR(AddDistances());

@@ -12,10 +12,6 @@
 namespace steno::sql {
 namespace {
 
-DescriptorId DatabaseOfObject(const Relation& object) {
-  return std::visit([](const auto& one) { return one->database_id; }, object);
-}
-
 bool CompetesWithBuiltIn(const Relation& object, const std::string& name) {
   const TypeId type = FindBuiltInType("", name);
   if (AsRoutine(object) != nullptr) {
@@ -29,18 +25,29 @@ bool CompetesWithBuiltIn(const Relation& object, const std::string& name) {
   return IsAddedType(type) && (AsTable(object) != nullptr || AsView(object) != nullptr);
 }
 
-bool HasBareName(std::string_view source, std::string_view name) {
+bool HasNameNotAfter(std::string_view source, std::string_view name, std::string_view excluded) {
+  if (name.empty()) return false;
   const auto is_in_word = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
   for (size_t at = source.find(name); at != std::string_view::npos;
        at = source.find(name, at + 1)) {
     const size_t end = at + name.size();
-    const bool begins = at == 0 || (!is_in_word(source[at - 1]) && source[at - 1] != '.');
-    if (begins && (end == source.size() || !is_in_word(source[end]))) return true;
+    if (at > 0 && excluded.find(source[at - 1]) != std::string_view::npos) continue;
+    const bool begins = at == 0 || !is_in_word(source[at - 1]) || !is_in_word(name.front());
+    const bool ends = end == source.size() || !is_in_word(source[end]) || !is_in_word(name.back());
+    if (begins && ends) return true;
   }
   return false;
 }
 
 }  // namespace
+
+DescriptorId DatabaseOfObject(const Relation& object) {
+  return std::visit([](const auto& one) { return one->database_id; }, object);
+}
+
+bool HasName(std::string_view source, std::string_view name) {
+  return HasNameNotAfter(source, name, "");
+}
 
 HiddenNames::HiddenNames(const std::vector<Relation>& all) {
   for (const Relation& object : all) {
@@ -51,7 +58,9 @@ HiddenNames::HiddenNames(const std::vector<Relation>& all) {
 
 bool HiddenNames::AreIn(const Relation& user, std::string_view source) const {
   const auto found = by_database_.find(DatabaseOfObject(user));
-  const auto is_in_source = [source](const std::string& name) { return HasBareName(source, name); };
+  const auto is_in_source = [source](const std::string& name) {
+    return HasNameNotAfter(source, name, ".");
+  };
   return found != by_database_.end() && std::ranges::any_of(found->second, is_in_source);
 }
 

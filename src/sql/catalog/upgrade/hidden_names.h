@@ -12,6 +12,10 @@
 
 namespace steno::sql {
 
+DescriptorId DatabaseOfObject(const Relation& object);
+// Whether `source` has the name, with or without a schema, other than as a part of a longer one.
+bool HasName(std::string_view source, std::string_view name);
+
 // It ignores search paths and the types of arguments, so it may overstate a change.
 class HiddenNames {
  public:

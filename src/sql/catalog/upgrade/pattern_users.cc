@@ -11,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/upgrade/declared_type_users.h"
 #include "sql/catalog/upgrade/hidden_names.h"
 #include "sql/expr/functions/pattern_calls.h"
 #include "sql/parser/parser.h"
@@ -186,7 +187,8 @@ class PatternProblemFinder {
     const auto database = std::ranges::find(catalog_.databases, id, &DatabaseDescriptor::id);
     problems_.push_back(
         {fmt::format("{} of {} in database {} may have other results than in release 0.5, "
-                     "because of a regular expression or a name that is also built in",
+                     "because of a regular expression, collation \"C\", an overload, or a name "
+                     "that is also built in",
                      subject, FullName(schema_id, owner),
                      database == catalog_.databases.end() ? kDefaultDatabase : database->name),
          std::move(remedy)});
@@ -248,11 +250,13 @@ PatternUsers::PatternUsers(const std::vector<Relation>& all) {
     known = std::max(known, change);
   };
   const HiddenNames hidden(all);
+  const std::set<DescriptorId> of_declared_types = FindDeclaredTypeUsers(all);
   for (const Relation& relation : all) {
     if (AsRoutine(relation) == nullptr && AsDefinition(relation) == nullptr) continue;
     PatternUses uses;
     VisitReferences(relation, &uses);
     raise(&relation, std::max(uses.own, ChangeOfSource(uses.sources)));
+    if (of_declared_types.contains(IdOf(relation))) raise(&relation, PatternChange::kResults);
     // As when a function is replaced, stored values and tested rows stay. Only keys must be exact.
     if (hidden.AreIn(relation, uses.sources)) raise(&relation, PatternChange::kRareCharacters);
     callers.emplace_back(&relation, std::move(uses));

@@ -99,6 +99,7 @@ SqlStatus CheckUse(CatalogView* view, const RelationUse& use) {
 
 SqlStatus CheckMayExpand(const ViewDescriptor& view, const BindContext& context) {
   if (!context.will_run || !context.view->scope().restricts_views) return {};
+  if (view.id < kFirstUserId) return {};
   return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                       "access to non-system view \"" + view.name + "\" is restricted");
 }

@@ -270,7 +270,7 @@ class ExprBinder {
   // bind_routine.cc; null: the call means a built-in function, or none
   SqlResult<ExprPtr> BindRoutine(const RoutineCallText& call, const ExprList& args);
   SqlResult<ExprPtr> BindRoutineCall(const ast::FunctionCall& e);
-  // Whether the call is bound as an aggregate that users made, unless its arguments say otherwise.
+  // Whether the call is bound as a user-defined aggregate, unless its arguments say otherwise.
   SqlResult<bool> NamesOwnAggregate(const ast::FunctionCall& e);
   // A built-in aggregate, or else one that users made. For that one the plan only collects the
   // arguments, and *fold gets the call that computes it, with a null as its last argument.

@@ -1,4 +1,4 @@
-// Calls of functions that users made: with which arguments, and what they return.
+// Calls of user-defined functions: their arguments, and what they return.
 #include <algorithm>
 #include <optional>
 #include <utility>

@@ -11,7 +11,7 @@ TableDescriptor WithKeyVersions(TableDescriptor table, const SchemaContext& cont
 
 bool HasOutdatedKeys(const TableDescriptor& table);
 
-// Writes the table anew in the statement's transaction, if it still has such keys. 23505 or 23P01
+// Rewrites the table in the statement's transaction, if it still has such keys. 23505 or 23P01
 // if this node's rules take rows for equal that were distinct.
 Task<SqlStatus> RebuildOutdatedKeys(DescriptorId id, SchemaContext* context);
 

@@ -1,6 +1,6 @@
 // CHECK and REINDEX: which tables they take, and what they report. REINDEX repairs an index in
 // place, so it is always concurrent, and writes only the entries that are wrong. Only a table with
-// keys of another version of ICU is written anew.
+// keys of another version of ICU is rewritten.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -198,9 +198,11 @@ class StoresTest(unittest.TestCase):
         steno(self.node, "cluster", "finalize")
         condition = "called(n) = '10' AND typed(n) = '$2.00'"
         self.assertEqual("2", self.node.sql(query.format("", condition)))
-        are_valid = "SELECT bool_and(indisvalid) FROM pg_index WHERE indrelid = 'keyed'::regclass"
-        c.wait_until(lambda: self.node.sql(are_valid) == "t", 60, "the indexes are repaired")
-        self.assertIn("by_call", self.node.sql(query.format("EXPLAIN", condition)))
+        # pg_index calls an index valid while it is repaired, so only a plan shows that it is done.
+        for index, key in (("by_call", "called(n) = '10'"), ("by_type", "typed(n) = '$2.00'")):
+            plan = query.format("EXPLAIN", key)
+            c.wait_until(lambda i=index, p=plan: i in self.node.sql(p), 60, f"{index} is repaired")
+            self.assertEqual("2", self.node.sql(query.format("", key)))
         self.assertEqual("2", self.node.sql(query.format("", condition)))
         self.assertEqual("own", self.node.sql("INSERT INTO keyed VALUES (3) RETURNING direct"))
         self.assertEqual("", self.node.sql("CHECK DATABASE"))

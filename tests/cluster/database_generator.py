@@ -67,7 +67,8 @@ class RandomDatabase:
     @staticmethod
     def add_migrating_role(postgres: r.Postgres) -> str:
         """Returns the URL of a role that has what a migration needs, but is no superuser."""
-        r.rows(postgres.url, "CREATE ROLE porter LOGIN REPLICATION BYPASSRLS IN ROLE root, alice, bob, staff")
+        r.rows(postgres.url, """CREATE ROLE keeper; CREATE ROLE porter LOGIN REPLICATION BYPASSRLS
+                                IN ROLE root, alice, bob, staff, keeper""")
         return postgres.url.replace("root@", "porter@")
 
     def write(self, port: int, count: int) -> None:

@@ -1137,6 +1137,9 @@ class ReplicationTest(unittest.TestCase):
         r.rows(root, "GRANT SELECT ON LARGE OBJECT 70000 TO porter; ALTER ROLE porter NOBYPASSRLS")
         self.assertIn("bypasses row security, unlike at the source", self.migrate(1, "--cutover"))
         r.rows(root, "ALTER ROLE porter BYPASSRLS")
+        r.rows(root, "ALTER ROLE newcomer LOGIN; ALTER LARGE OBJECT 70000 OWNER TO newcomer")
+        self.assertIn("role newcomer could still change large objects", self.migrate(1, "--cutover"))
+        r.rows(root, "ALTER ROLE newcomer NOLOGIN; ALTER LARGE OBJECT 70000 OWNER TO root")
         self.assertIn("Large objects copied: 1", self.migrate(0, "--cutover"))
 
     def test_migrate_notices_changes_in_steno(self) -> None:

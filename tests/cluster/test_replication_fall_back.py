@@ -122,6 +122,25 @@ class FallBackTest(MigrationTest):
                 forgotten.cursor().execute("SELECT lo_put(70001, 0, 'lost')")
         r.rows(self.pg, "INSERT INTO log VALUES ('back')")
 
+    def test_the_seal_refuses_large_objects(self) -> None:
+        self.migrate(0)
+        self.migrate(0, "--cutover", "--fall-back")
+        before = r.contents(self.pg, OBJECTS)
+        for call in ("lo_put(70001, 0, 'lost')", "lo_create(0)", "lo_from_bytea(0, 'lost')",
+                     "lo_unlink(70001)", "lowrite(lo_open(70001, 131072), 'lost')"):
+            with self.subTest(call), self.assertRaises(psycopg2.errors.ReadOnlySqlTransaction):
+                r.rows(self.pg, f"BEGIN READ WRITE; SELECT {call}; COMMIT")
+        driver = self.hold(self.pg, "SET TRANSACTION READ WRITE")
+        blob = driver.lobject(70001, "rwb")
+        self.assertTrue(blob.read())
+        with self.assertRaisesRegex(psycopg2.Error, "has moved this database"):
+            blob.write(b"lost")
+        driver.close()
+        self.assertEqual(before, r.contents(self.pg, OBJECTS))
+        self.migrate(0, "--switch-back")
+        r.rows(self.pg, "SELECT lo_put(70001, 0, 'back')")
+        self.assertEqual([], r.rows(self.pg, "SELECT proname FROM pg_proc WHERE proname ~ '^steno_migrate'"))
+
     def test_settings_are_copied(self) -> None:
         r.rows(self.pg, f"""CREATE ROLE tenant LOGIN; ALTER ROLE tenant SET search_path = "A b", public;
             ALTER ROLE tenant IN DATABASE {self.name} SET app.tenant = 'it''s'""")
@@ -318,6 +337,8 @@ class OrdinaryRoleTest(MigrationTest):
         self.steno, self.pg = node.url, self.postgres.url.replace("root@", "porter@")
         r.rows(self.pg, SCHEMA + "; ALTER TABLE log OWNER TO keeper, ENABLE ROW LEVEL SECURITY, "
                                  "FORCE ROW LEVEL SECURITY")
+        for oid in (70001, 70002):
+            r.rows(self.pg, f"ALTER LARGE OBJECT {oid} OWNER TO keeper")
         self.migrate(0)
         r.rows(self.steno, "CREATE ROLE follower LOGIN REPLICATION PASSWORD 'secret'")
         url = (f"--fall-back-url=postgresql://follower:secret@localhost:{node.sql_port}/defaultdb"

@@ -193,6 +193,10 @@ class RoundTrip(contextlib.ExitStack):
             r.rows(self.node.url, f"ALTER DATABASE defaultdb SET steno.postgres_version = {self.reported}")
             self.database.write(self.postgres.port, 20)
             self.followed = self.can_fall_back(as_root)
+        if not self.superuser and not self.followed:
+            # An ordinary role's cutover is refused while the owner of a large object can log in.
+            for oid, in r.rows(self.postgres.url, "SELECT oid FROM pg_largeobject_metadata"):
+                r.rows(self.postgres.url, f"ALTER LARGE OBJECT {oid} OWNER TO keeper")
         cutover = [*as_root, "--fall-back"] if self.followed else command
         run = self.interrupted(self.cluster, *cutover, "--cutover")
         # A run may be killed after its last step.

@@ -31,7 +31,9 @@ class StatementBatch {
   absl::Status Flush() {
     count_ = 0;
     if (text_.empty()) return absl::OkStatus();
-    return database_.Run(std::exchange(text_, {}));
+    // A switch back writes to a sealed database.
+    return database_.Run("SELECT set_config('steno_migrate.allow_writes', 'on', true);" +
+                         std::exchange(text_, {}));
   }
 
  private:

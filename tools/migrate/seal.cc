@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "absl/strings/str_replace.h"
 #include "absl/time/clock.h"
 #include "base/status_macros.h"
 
@@ -11,6 +12,7 @@ namespace {
 
 constexpr char kSealName[] = "steno_migrate_seal";
 constexpr char kDropSeal[] = "DROP SCHEMA IF EXISTS steno_migrate_seal CASCADE;";
+constexpr char kGuardedPrefix[] = "steno_migrate_seal_";
 constexpr char kCreateSeal[] = R"(
     CREATE SCHEMA steno_migrate_seal;
     CREATE FUNCTION steno_migrate_seal.refuse() RETURNS trigger LANGUAGE plpgsql
@@ -18,6 +20,44 @@ constexpr char kCreateSeal[] = R"(
         IF current_setting('steno_migrate.allow_writes', true) = 'on' THEN RETURN NULL; END IF;
         RAISE 'steno migrate has moved this database to another server' USING ERRCODE = '25006';
       END$$;)";
+
+// Large objects have no triggers, and no privilege binds a superuser. So each function that writes
+// them gets a new name, and a guard takes its place: drivers find these functions by name. A guard
+// runs with its caller's privileges, and refuses nothing once the seal's schema is gone.
+constexpr char kGuardLargeObjects[] = R"(
+    SELECT format($f$
+        ALTER FUNCTION pg_catalog.%1$I(%2$s) RENAME TO steno_migrate_seal_%1$s;
+        CREATE FUNCTION pg_catalog.%1$I(%2$s) RETURNS %3$s STRICT LANGUAGE plpgsql AS $$BEGIN
+          IF pg_catalog.to_regnamespace('steno_migrate_seal') IS NOT NULL AND coalesce(
+               pg_catalog.current_setting('steno_migrate.allow_writes', true), '') <> 'on' THEN
+            RAISE 'steno migrate has moved this database to another server' USING ERRCODE = '25006';
+          END IF;
+          %5$s pg_catalog.steno_migrate_seal_%1$s(%4$s);
+        END$$ $f$, proname, oidvectortypes(proargtypes), prorettype::regtype,
+        (SELECT string_agg('$' || n, ', ' ORDER BY n) FROM generate_series(1, pronargs) n),
+        CASE prorettype WHEN 'void'::regtype THEN 'PERFORM' ELSE 'RETURN' END)
+      FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace
+       AND proname IN ('lo_creat', 'lo_create', 'lo_from_bytea', 'lo_import', 'lo_put',
+                       'lo_truncate', 'lo_truncate64', 'lo_unlink', 'lowrite'))";
+constexpr char kUnguardLargeObjects[] = R"(
+    SELECT format('DROP FUNCTION pg_catalog.%1$I(%2$s); '
+                  'ALTER FUNCTION pg_catalog.steno_migrate_seal_%1$s(%2$s) RENAME TO %1$I',
+                  substr(proname, length('steno_migrate_seal_') + 1), oidvectortypes(proargtypes))
+      FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace
+       AND proname ~ '^steno_migrate_seal_')";
+
+// The roles that could change large objects in a database that has no guards.
+constexpr char kLargeObjectWriters[] = R"(
+    WITH writers AS (
+      SELECT lomowner AS id FROM pg_largeobject_metadata
+      UNION SELECT grantee FROM pg_largeobject_metadata, aclexplode(lomacl)
+       WHERE privilege_type = 'UPDATE')
+    SELECT format('role %I could still change large objects after the cutover', rolname),
+           format('Run the cutover as a superuser, or ALTER ROLE %I NOLOGIN', rolname)
+      FROM pg_roles r
+     WHERE rolcanlogin AND NOT rolsuper AND rolname <> current_user
+       AND has_database_privilege(r.oid, current_database(), 'CONNECT')
+       AND EXISTS (SELECT FROM writers WHERE id = 0 OR pg_has_role(r.oid, id, 'MEMBER')))";
 
 // A statement fires only the triggers of the table that it names, which may be a partitioned one.
 constexpr char kSealedTables[] = R"(
@@ -37,7 +77,29 @@ absl::StatusOr<std::string> AlterThisDatabase(Database& database) {
   return database.Value("SELECT 'ALTER DATABASE ' || quote_ident(current_database())");
 }
 
+absl::StatusOr<bool> CanGuardLargeObjects(Database& database) {
+  ASSIGN_OR_RETURN(const std::string can,
+                   database.Value("SELECT current_setting('is_superuser') = 'on' "
+                                  "AND version() NOT LIKE '%Steno%'"));
+  return can == "t";
+}
+
+// Runs the statements that `query` returns, in one transaction.
+absl::Status ChangeGuards(Database& database, const char* query) {
+  ASSIGN_OR_RETURN(const bool can, CanGuardLargeObjects(database));
+  if (!can) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::vector<std::string> statements, database.Column(query));
+  if (statements.empty()) return absl::OkStatus();
+  return database.Run(fmt::format("{}", fmt::join(statements, ";")));
+}
+
 }  // namespace
+
+absl::StatusOr<std::vector<Finding>> FindLargeObjectWriters(Database& source) {
+  ASSIGN_OR_RETURN(const bool can, CanGuardLargeObjects(source));
+  if (can) return std::vector<Finding>();
+  return SelectFindings(source, kLargeObjectWriters);
+}
 
 absl::StatusOr<std::vector<Finding>> FindSealProblems(Database& database) {
   return SelectFindings(database, fmt::format(R"(
@@ -72,6 +134,8 @@ absl::Status Seal(Database& database) {
                                  "ON {1} FOR EACH STATEMENT EXECUTE FUNCTION {0}.refuse()",
                                  kSealName, table)));
   }
+  RETURN_IF_ERROR(ChangeGuards(database, kUnguardLargeObjects));
+  RETURN_IF_ERROR(ChangeGuards(database, kGuardLargeObjects));
   ASSIGN_OR_RETURN(const std::string alter, AlterThisDatabase(database));
   return database.Run(alter + " SET default_transaction_read_only = on");
 }
@@ -95,11 +159,14 @@ absl::Status EndOtherSessions(Database& database, const std::string& spared) {
 }
 
 absl::Status Unseal(Database& database) {
+  RETURN_IF_ERROR(ChangeGuards(database, kUnguardLargeObjects));
   ASSIGN_OR_RETURN(const std::string alter, AlterThisDatabase(database));
   return database.Run(kDropSeal + alter + " RESET default_transaction_read_only");
 }
 
 void OmitSeal(std::vector<std::string>* parts) {
+  // A default or a rule follows the function that it calls to its new name.
+  for (std::string& part : *parts) absl::StrReplaceAll({{kGuardedPrefix, ""}}, &part);
   // Only the first line, because a user's function may mention the name in its body.
   std::erase_if(*parts,
                 [](const std::string& part) { return part.find(kSealName) < part.find('\n'); });

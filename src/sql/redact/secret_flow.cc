@@ -99,6 +99,39 @@ bool IsSecretColumn(const QueryOutput& output) {
          TakesSecrets(ast::As<ast::ColumnRef>(*output.expr).names.back());
 }
 
+// As 'smtp_password' in a table of settings.
+bool IsKeyOfSecret(const ast::Expr& expr) {
+  if (expr.kind == ast::ExprKind::kTypeCast) {
+    return IsKeyOfSecret(*ast::As<ast::TypeCast>(expr).operand);
+  }
+  const ast::Literal* const key = AsConstant(expr);
+  return key != nullptr && IsSecretKey(key->text) && HoldsOnlySecrets(key->text);
+}
+
+// Whether the condition, which may be null, picks rows by such a key.
+bool PicksSecretRows(const ast::ExprPtr& condition) {
+  if (condition == nullptr) return false;
+  const auto compares = [](const ast::ExprPtr& value, const ast::ExprPtr& key) {
+    return AsConstant(*value) == nullptr && IsKeyOfSecret(*key);
+  };
+  switch (condition->kind) {
+    case ast::ExprKind::kBool:
+      return std::ranges::any_of(ast::As<ast::BoolExpr>(*condition).args, PicksSecretRows);
+    case ast::ExprKind::kBinaryOp: {
+      const auto& test = ast::As<ast::BinaryOp>(*condition);
+      return test.op.name == "=" &&
+             (compares(test.left, test.right) || compares(test.right, test.left));
+    }
+    case ast::ExprKind::kInList: {
+      const auto& test = ast::As<ast::InList>(*condition);
+      const auto is_key = [&](const ast::ExprPtr& item) { return compares(test.operand, item); };
+      return !test.negated && std::ranges::any_of(test.list, is_key);
+    }
+    default:
+      return false;
+  }
+}
+
 // Whether the other clauses of an INSERT show that its table has a column for a secret.
 bool RevealsSecretColumn(const ast::InsertStatement& insert) {
   OutputRows returned;
@@ -370,22 +403,40 @@ class SecretFinder : public TreeWalk<SecretFinder> {
     if (node.source == nullptr) return;
     const bool whole =
         HoldsOnlySecrets(node.table.name) || (columns.empty() && RevealsSecretColumn(node));
-    if (WantSecretNames(columns) || whole) MarkOutputs(OutputsOf(*node.source), columns, whole);
+    const OutputRows rows = OutputsOf(*node.source);
+    if (WantSecretNames(columns) || whole) MarkOutputs(rows, columns, whole);
+    if (!node.on_conflict.has_value()) return;
+    const auto has_key = [](const std::vector<QueryOutput>& row) {
+      return std::ranges::any_of(row, [](const auto& one) { return IsKeyOfSecret(*one.expr); });
+    };
+    if (HoldsOnlySecrets(node.table.name) || std::ranges::any_of(rows, has_key) ||
+        PicksSecretRows(node.on_conflict->where)) {
+      MarkAll(node.on_conflict->set);
+    }
   }
   // As in a table of settings: ('smtp_password', 'x').
   void Inspect(const ast::Values& node) {
     for (const ast::ExprList& row : node.rows) {
       for (size_t i = 1; i < row.size(); ++i) {
-        const ast::Literal* const key = AsConstant(*row[i - 1]);
-        if (key != nullptr && IsSecretKey(key->text) && HoldsOnlySecrets(key->text)) {
-          marked_.insert(row[i].get());
-        }
+        if (IsKeyOfSecret(*row[i - 1])) marked_.insert(row[i].get());
       }
     }
   }
   void Inspect(const ast::UpdateStatement& node) {
-    if (!HoldsOnlySecrets(node.table.name)) return;
-    for (const ast::Assignment& one : node.set) marked_.insert(one.value.get());
+    if (HoldsOnlySecrets(node.table.name) || PicksSecretRows(node.where)) MarkAll(node.set);
+  }
+  void Inspect(const ast::MergeStatement& node) {
+    const bool whole = HoldsOnlySecrets(node.table.name) || PicksSecretRows(node.on);
+    for (const ast::MergeWhen& when : node.whens) {
+      if (!whole && !PicksSecretRows(when.condition)) continue;
+      MarkAll(when.set);
+      if (when.insert != nullptr && when.insert->source != nullptr) {
+        MarkOutputs(OutputsOf(*when.insert->source), {}, /*whole=*/true);
+      }
+    }
+  }
+  void MarkAll(const std::vector<ast::Assignment>& assignments) {
+    for (const ast::Assignment& one : assignments) marked_.insert(one.value.get());
   }
   void Inspect(const ast::ColumnDef& node) {
     if (!TakesSecrets(node.name)) return;

@@ -90,6 +90,20 @@ INSERT INTO users VALUES (<REDACTED>, <REDACTED>) ON CONFLICT (name) DO UPDATE S
 INSERT INTO settings VALUES ('smtp_password', <REDACTED>, 'x'), ('password_reset', 'x', 'y')
 COMMENT ON ROLE a IS <REDACTED>
 
+# A change of the row that has a secret's key.
+redact
+UPDATE settings SET v = 's' WHERE k = 'smtp_password'
+UPDATE settings SET v = $1 WHERE tenant = 'x' AND k IN ('smtp_password')
+INSERT INTO settings VALUES ('smtp_password', 's') ON CONFLICT (k) DO UPDATE SET v = 's'
+MERGE INTO settings USING t ON k = 'smtp_password' WHEN MATCHED THEN UPDATE SET v = 's'
+UPDATE mails SET state = 'x' WHERE kind = 'password_reset'
+----
+UPDATE settings SET v = <REDACTED> WHERE k = <REDACTED>
+UPDATE settings SET v = $1 WHERE tenant = 'x' AND k IN (<REDACTED>) | $1
+INSERT INTO settings VALUES ('smtp_password', <REDACTED>) ON CONFLICT (k) DO UPDATE SET v = <REDACTED>
+MERGE INTO settings USING t ON k = <REDACTED> WHEN MATCHED THEN UPDATE SET v = <REDACTED>
+UPDATE mails SET state = 'x' WHERE kind = <REDACTED>
+
 # Outside the audit log, a word anywhere hides all strings and comments.
 redact view
 SELECT login('s', 's') -- password 's'

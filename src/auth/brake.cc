@@ -30,12 +30,18 @@ Brake::Pause Brake::Enter(std::string_view who, int64_t now_ns) {
 }
 
 bool Brake::HasSucceededSince(std::string_view who, int64_t since_ns) const {
-  const auto found = succeeded_ns_.find(who);
-  return found != succeeded_ns_.end() && found->second > since_ns;
+  const auto found = known_.find(who);
+  return found != known_.end() && found->second.succeeded_ns > since_ns;
 }
 
 bool Brake::TryCheck(std::string_view who, std::string_view verifier, int64_t now_ns) {
-  if (succeeded_ns_.contains(who)) return true;
+  if (const auto known = known_.find(who); known != known_.end()) {
+    int64_t& paid_ns = known->second.paid_ns;
+    paid_ns = std::max(paid_ns, now_ns);
+    if (paid_ns - now_ns > (kKnownAllowance - 1) * kBetweenTurnsNs) return false;
+    paid_ns += kBetweenTurnsNs;
+    return true;
+  }
   Entry& entry = EntryOf(who);
   const size_t hash = std::hash<std::string_view>()(verifier);
   if (entry.verifier != hash || entry.paid_ns < now_ns) entry.paid_ns = now_ns;
@@ -53,10 +59,13 @@ void Brake::Fail(std::string_view who, int64_t now_ns) {
 
 void Brake::Succeed(std::string_view who, int64_t now_ns) {
   if (const auto found = entries_.find(who); found != entries_.end()) entries_.erase(found);
-  succeeded_ns_[std::string(who)] = now_ns;
-  if (succeeded_ns_.size() <= entries_max_) return;
-  succeeded_ns_.erase(
-      std::ranges::min_element(succeeded_ns_, {}, [](const auto& one) { return one.second; }));
+  Known& known = known_[std::string(who)];
+  known.succeeded_ns = now_ns;
+  // Only its own check is free, or the logins of an application would renew a guesser's allowance.
+  known.paid_ns -= kBetweenTurnsNs;
+  if (known_.size() <= entries_max_) return;
+  known_.erase(std::ranges::min_element(known_, {},
+                                        [](const auto& one) { return one.second.succeeded_ns; }));
 }
 
 Brake::Entry& Brake::EntryOf(std::string_view who) {

@@ -1,12 +1,13 @@
 // Brake: slows the guessing of passwords. `who` is always an address with a role.
 //
 // A guesser, a client with an old password and one with the right password look alike until their
-// password is checked. So any limit on checks can refuse a right password, and the brake has two
+// password is checked. So any limit on checks can refuse a right password, and the brake has three
 // stages:
 //
 //   - After a failure, attempts wait and then are checked one after the other. Nobody is refused.
 //   - If `who` has never had the right password, it gets kAllowance checks, and then one in 5 s,
 //     however many run in parallel. Clients with an old password have had the right one before.
+//   - Otherwise it gets kKnownAllowance wrong passwords, and then ten a second. The others wait.
 //
 // Times are monotonic nanoseconds. Thread-compatible.
 #pragma once
@@ -22,6 +23,7 @@ namespace steno::auth {
 class Brake {
  public:
   static constexpr int64_t kAllowance = 500;
+  static constexpr int64_t kKnownAllowance = 50;
 
   // Together at most 5 s, so that no client times out.
   struct Pause {
@@ -36,7 +38,9 @@ class Brake {
   Pause Enter(std::string_view who, int64_t now_ns);
   // An attempt stops waiting if this becomes true.
   bool HasSucceededSince(std::string_view who, int64_t since_ns) const;
-  // Returns false if the password must not be checked. Otherwise the check counts as a failure,
+  // Whether `who` has had the right password, so that it may repeat TryCheck.
+  bool IsKnown(std::string_view who) const { return known_.contains(who); }
+  // Returns false if the password must not be checked now. Otherwise the check counts as a failure,
   // until Succeed. `verifier` identifies the role's password: a new one renews the allowance.
   bool TryCheck(std::string_view who, std::string_view verifier, int64_t now_ns);
   void Fail(std::string_view who, int64_t now_ns);
@@ -50,11 +54,15 @@ class Brake {
     int64_t paid_ns = 0;  // when the allowance is whole again
     size_t verifier = 0;
   };
+  struct Known {
+    int64_t succeeded_ns = 0;
+    int64_t paid_ns = 0;  // as in Entry, but no success renews the allowance
+  };
   Entry& EntryOf(std::string_view who);
 
   const size_t entries_max_;
   std::map<std::string, Entry, std::less<>> entries_;
-  std::map<std::string, int64_t, std::less<>> succeeded_ns_;
+  std::map<std::string, Known, std::less<>> known_;
 };
 
 }  // namespace steno::auth

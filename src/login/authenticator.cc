@@ -134,20 +134,27 @@ Task<Result<int64_t, Denial>> Authenticator::AwaitCheck(std::string who, std::st
     return dialogue->is_stopping() || brake_.HasSucceededSince(who, began_ns);
   };
   co_await PauseLogin(pause.before_check_ns, is_released);
-  if (dialogue->is_stopping()) {
-    co_return Denial{
-        sql::errors::Make(sql::sqlstate::kCannotConnectNow, "the database system is shutting down"),
-        ""};
-  }
-  {
-    absl::MutexLock lock(&mu_);
-    if (brake_.TryCheck(who, verifier, clock_.MonotonicNs())) co_return pause.before_refusal_ns;
+  // A waiter reserves no turn, so nothing delays the clients that come after a flood has ended.
+  constexpr int64_t kRetryNs = 50'000'000;
+  constexpr int64_t kWaitNsMax = 30'000'000'000;
+  for (bool is_known = true; is_known && clock_.MonotonicNs() - began_ns < kWaitNsMax;) {
+    if (dialogue->is_stopping()) {
+      co_return Denial{sql::errors::Make(sql::sqlstate::kCannotConnectNow,
+                                         "the database system is shutting down"),
+                       ""};
+    }
+    {
+      absl::MutexLock lock(&mu_);
+      if (brake_.TryCheck(who, verifier, clock_.MonotonicNs())) co_return pause.before_refusal_ns;
+      is_known = brake_.IsKnown(who);
+    }
+    if (is_known) co_await Sleep(kRetryNs);
   }
   co_await PauseLogin(pause.before_refusal_ns, [dialogue] { return dialogue->is_stopping(); });
   co_return Denial{sql::errors::Make(sql::sqlstate::kCannotConnectNow,
                                      "too many failed logins for this role from this address")
                        .WithHint("The password was not checked. Try again, or have it set again."),
-                   "the address has only sent wrong passwords"};
+                   "the address has sent too many wrong passwords"};
 }
 
 bool Authenticator::IsOfEmptyPassword(const std::string& verifier) {

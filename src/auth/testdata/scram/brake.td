@@ -72,9 +72,17 @@ check guesser at=5065000 times=1000 salt=new
 0 allowed
 500 allowed
 
-# An address that has had the right password is never refused.
+# An address that has had the right password gets ten wrong ones a second.
 succeed pool at=5065000
 fail pool at=5065000
 check pool at=9000000 times=1000 salt=new
+check pool at=9001000 times=1000 salt=new
 ----
-1000 allowed
+50 allowed
+10 allowed
+
+# A right password gives back only its own check.
+succeed pool at=9001000
+check pool at=9001000 times=1000 salt=new
+----
+1 allowed

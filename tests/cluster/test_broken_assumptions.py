@@ -73,6 +73,21 @@ class BrokenAssumptionsTest(unittest.TestCase):
         c.wait_until(is_reported, 60, "the clock is reported", interval_s=0.5)
         self.assertEqual("1", node.sql("CREATE TABLE t AS SELECT 1; TABLE t").split()[-1])
 
+    def test_an_interval_after_a_step_ahead(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        set_clocks = control_clocks(cluster)
+        set_clocks(0)
+        cluster.start()
+        client = self.enterContext(c.Client(cluster.nodes[0]))
+        client.run("CREATE TABLE t AS SELECT 1 AS i")
+        set_clocks(120)
+
+        def read() -> str:
+            answer = client.run("SELECT i FROM t AS OF SYSTEM TIME '-1min'")
+            return "" if "57P03" in answer else answer
+
+        self.assertEqual("1", c.wait_until(read, 60, "the step is confirmed"))
+
     def test_lock_names_that_etcd_clients_may_mistake_for_data_are_reported(self) -> None:
         cluster = self.enterContext(c.Cluster(nodes=1))
         cluster.start(f"--etcd=127.0.0.1:{c.free_ports(1)[0]}")

@@ -31,9 +31,10 @@ Task<SqlStatus> SessionCatalog::Bind(std::function<SqlStatus(CatalogView*)> bind
                                      std::function<bool()> is_told) {
   CatalogScope scope = state_.Scope();
   // Equal intervals in one statement mean the same time.
-  scope.now = services_.db->Now();
-  scope.resolve_time = [this, now = scope.now](const ast::Expr& time) {
-    return ResolveSystemTime(time, now, state_.PlanningFormat(), state_.host(), services_.db,
+  const PresentTime present = ReadPresentTime(services_.db);
+  scope.now = present.now;
+  scope.resolve_time = [this, present](const ast::Expr& time) {
+    return ResolveSystemTime(time, present, state_.PlanningFormat(), state_.host(), services_.db,
                              services_.cluster_settings);
   };
   CatalogView view(scope);

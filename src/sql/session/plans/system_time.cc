@@ -48,7 +48,7 @@ std::optional<Instant> ParseHybridTime(const std::string& text) {
                  static_cast<uint32_t>(std::min(logical, kv::Timestamp::kLogicalMask))};
 }
 
-SqlResult<Instant> ParseInstant(const std::string& text, kv::Timestamp now,
+SqlResult<Instant> ParseInstant(const std::string& text, PresentTime present,
                                 const FormatSettings& format) {
   if (const std::optional<Instant> hybrid = ParseHybridTime(text)) return *hybrid;
   // A timestamp covers its whole microsecond.
@@ -63,6 +63,12 @@ SqlResult<Instant> ParseInstant(const std::string& text, kv::Timestamp now,
                         fmt::format("invalid value for AS OF SYSTEM TIME: \"{}\"", text))
         .WithHint("Give an interval such as '-10s', a timestamp, or a value of hlc_timestamp().");
   }
+  if (present.is_in_doubt) {
+    return errors::Make(sqlstate::kCannotConnectNow,
+                        "cannot count an interval from a clock that has just stepped ahead")
+        .WithHint("Try again in a few seconds.");
+  }
+  const kv::Timestamp now = present.now;
   constexpr double kDaysPerMonth = 30;
   const double days = ago->months * kDaysPerMonth + ago->days;
   return Instant{
@@ -72,7 +78,14 @@ SqlResult<Instant> ParseInstant(const std::string& text, kv::Timestamp now,
 
 }  // namespace
 
-SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp now,
+PresentTime ReadPresentTime(kv::Db* db) {
+  // In this order, so that a thread that is suspended in between sees no step.
+  const int64_t machine_us = db->TimeOfDayUs();
+  const kv::Timestamp now = db->Now();
+  return {.now = now, .is_in_doubt = machine_us - now.wall_us() > kAheadUsMax};
+}
+
+SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, PresentTime present,
                                            const FormatSettings& format, FunctionHost* session,
                                            kv::Db* db, const kv::ClusterSettings* cluster) {
   ASSIGN_OR_RETURN(const ExprPtr bound, BindSystemTime(time, format));
@@ -82,7 +95,8 @@ SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp 
   ASSIGN_OR_RETURN(const Datum value, EvaluateConstant(*bound, eval));
   if (value.is_null()) return errors::InvalidParameterValue("AS OF SYSTEM TIME must not be null");
   const std::string text(value.as_string());
-  ASSIGN_OR_RETURN(const Instant at, ParseInstant(text, now, format));
+  ASSIGN_OR_RETURN(const Instant at, ParseInstant(text, present, format));
+  const kv::Timestamp now = present.now;
   const double age_us = static_cast<double>(now.wall_us()) - at.wall_us;
   if (age_us < -kAheadUsMax) {
     return errors::InvalidParameterValue(

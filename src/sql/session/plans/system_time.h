@@ -11,10 +11,19 @@
 
 namespace steno::sql {
 
-// Evaluates `time`: a negative interval from `now`, a timestamp, or a value of hlc_timestamp(),
+// The moment from which an interval counts.
+struct PresentTime {
+  kv::Timestamp now;
+  // The clock has stepped ahead, and timestamps do not follow yet. Either may be the true time.
+  bool is_in_doubt = false;
+};
+PresentTime ReadPresentTime(kv::Db* db);
+
+// Evaluates `time`: a negative interval from `present`, a timestamp, or a value of hlc_timestamp(),
 // each also as a string. Fails with 22023 if it is in the future, and with 72000 if it is older
-// than the history that `cluster`, which may be null, keeps.
-SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, kv::Timestamp now,
+// than the history that `cluster`, which may be null, keeps. An interval fails with 57P03 while the
+// present is in doubt.
+SqlResult<kv::Timestamp> ResolveSystemTime(const ast::Expr& time, PresentTime present,
                                            const FormatSettings& format, FunctionHost* session,
                                            kv::Db* db, const kv::ClusterSettings* cluster);
 

@@ -85,8 +85,8 @@ Task<SqlStatus> ApplyModes(const ast::TransactionModes* modes, SessionState* sta
   }
   CO_ASSIGN_OR_RETURN(
       const kv::Timestamp at,
-      ResolveSystemTime(*modes->as_of, state->services().db->Now(), state->format(), state->host(),
-                        state->services().db, state->services().cluster_settings));
+      ResolveSystemTime(*modes->as_of, ReadPresentTime(state->services().db), state->format(),
+                        state->host(), state->services().db, state->services().cluster_settings));
   co_return co_await SetTransactionTime(at, state);
 }
 

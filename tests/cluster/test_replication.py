@@ -482,6 +482,53 @@ class ReplicationTest(unittest.TestCase):
             r.rows(self.steno, f"{alter} ENABLE")
             self.wait_for_error("the publisher has another log")
 
+    def test_another_log_from_before_the_copy_in(self) -> None:
+        alter = f"ALTER SUBSCRIPTION {self.name}"
+        with r.Postgres() as pg:
+            for url in (pg.url, self.steno):
+                r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
+            r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p "
+                               "WITH (enabled = false)")
+            self.addCleanup(r.rows, self.steno, f"{alter} DISABLE")
+            r.rows(pg.url, "INSERT INTO t VALUES (1)")
+            pg.back_up()
+            r.rows(pg.url, "INSERT INTO t VALUES (2)")
+            for _ in range(3):
+                self.advance_log(pg.url, beyond=pg.url)
+            pg.back_up("second primary")
+            pg.restore()
+            self.advance_log(pg.url, beyond=pg.url)
+            r.rows(self.steno, f"{alter} ENABLE")
+            origin = f"""SELECT 1 FROM pg_replication_origin_status JOIN pg_subscription s ON s.oid = local_id
+                         WHERE subname = '{self.name}' AND remote_lsn > '0/0'"""
+            c.wait_until(lambda: r.rows(self.steno, origin), r.WAIT_S, "the stream passes the copy")
+            r.rows(self.steno, f"{alter} DISABLE")
+            pg.restore(name="second primary")
+            r.rows(self.steno, f"{alter} ENABLE")
+            self.wait_for_error("the publisher has another log")
+
+    def test_another_log_after_new_publications_in(self) -> None:
+        alter = f"ALTER SUBSCRIPTION {self.name}"
+        with r.Postgres() as pg:
+            for url in (pg.url, self.steno):
+                r.rows(url, "CREATE TABLE t (id int PRIMARY KEY); CREATE PUBLICATION p FOR TABLE t")
+            r.rows(pg.url, "CREATE PUBLICATION q FOR TABLE t")
+            r.rows(self.steno, f"CREATE SUBSCRIPTION {self.name} CONNECTION '{pg.url}' PUBLICATION p "
+                               "WITH (enabled = false, copy_data = false)")
+            self.addCleanup(r.rows, self.steno, f"{alter} DISABLE")
+            pg.back_up()
+            self.advance_log(pg.url, beyond=pg.url)
+            r.rows(pg.url, "INSERT INTO t VALUES (1)")
+            r.rows(self.steno, f"{alter} ENABLE")
+            r.wait_until_equal(pg.url, self.steno, "t")
+            r.rows(self.steno, f"{alter} DISABLE; {alter} SET PUBLICATION q WITH (refresh = false)")
+            pg.restore()
+            r.rows(pg.url, "INSERT INTO t VALUES (2)")
+            for _ in range(3):
+                self.advance_log(pg.url, beyond=pg.url)
+            r.rows(self.steno, f"{alter} ENABLE")
+            self.wait_for_error("the publisher has another log")
+
     def test_silent_first_host_in(self) -> None:
         self.both("CREATE TABLE t (id int PRIMARY KEY)")
         r.rows(self.pg, "INSERT INTO t VALUES (1)")

@@ -31,16 +31,16 @@ class Postgres(logic_servers.PostgresServer):
                          "wal_receiver_status_interval = 1s\nmax_replication_slots = 20\n", self.programs)
         self.url = f"postgresql://root@127.0.0.1:{self.port}/defaultdb"
 
-    def back_up(self) -> None:
+    def back_up(self, name: str = "backup") -> None:
         """Copies its files, with the slots."""
         with self._stopped():
-            subprocess.run(["cp", "-a", self._data, self._directory / "backup"], check=True)
+            subprocess.run(["cp", "-a", self._data, self._directory / name], check=True)
 
-    def restore(self, standby: bool = False) -> None:
+    def restore(self, standby: bool = False, name: str = "backup") -> None:
         """Loses what has happened since back_up()."""
         with self._stopped():
             shutil.rmtree(self._data)
-            subprocess.run(["cp", "-a", self._directory / "backup", self._data], check=True)
+            subprocess.run(["cp", "-a", self._directory / name, self._data], check=True)
             if standby:
                 (self._data / "standby.signal").touch()
 

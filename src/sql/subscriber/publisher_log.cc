@@ -94,8 +94,12 @@ Task<SqlStatus> CheckSkippedCommitsWereRead(const SubscriptionJob* job, SourceCo
   CO_ASSIGN_OR_RETURN(const bool skips_none,
                       co_await SlotBeginsAfter(origin.applied, subscription.slot, source));
   if (skips_none) co_return SqlStatus();
+  const bool has_changed = !origin.former_publications.empty();
+  const bool skips_replicated =
+      has_changed ? origin.formerly_skipped_replicated : subscription.skips_replicated;
   std::string names;
-  for (const std::string& name : subscription.publications) {
+  for (const std::string& name :
+       has_changed ? origin.former_publications : subscription.publications) {
     names += (names.empty() ? "" : ",") + QuotedName(name);
   }
   // A commit message is 'C', a byte of flags, the commit's LSN, that of its end, and its time.
@@ -104,7 +108,7 @@ Task<SqlStatus> CheckSkippedCommitsWereRead(const SubscriptionJob* job, SourceCo
       "NULL, 'proto_version', '1', 'publication_names', {}{}) WHERE get_byte(data, 0) = 67 AND "
       "substr(data, 3, 8) < decode('{:016x}', 'hex') ORDER BY lsn DESC LIMIT 1",
       QuotedText(subscription.slot), QuotedText(LsnToText(origin.applied)), QuotedText(names),
-      subscription.skips_replicated ? ", 'origin', 'none'" : "", origin.applied);
+      skips_replicated ? ", 'origin', 'none'" : "", origin.applied);
   CO_ASSIGN_OR_RETURN(const SourceRows last, co_await source->Query(std::move(query)));
   const std::string expected =
       fmt::format("{:016x}", static_cast<uint64_t>(origin.last_commit_time));

@@ -65,6 +65,16 @@ constexpr char kSelectChangingFill[] = R"sql(
          WHERE tgrelid = attrelid AND tgenabled IN ('A', 'R') AND parts[1] = lower(attname)
            AND replace(parts[2], 'new.' || parts[1], '') ~ (clock || '|\m(old|new)\.')))sql";
 
+// Returns 0 unless all tables were copied from a server whose log can diverge.
+uint64_t EndOfCopies(const std::vector<Subscription::Table>& tables) {
+  uint64_t end = 0;
+  for (const Subscription::Table& table : tables) {
+    if (table.copied_time == 0) return 0;
+    end = std::max(end, table.copied_lsn);
+  }
+  return end;
+}
+
 class StreamApplier {
  public:
   StreamApplier(SubscriptionJob* job, std::vector<Subscription::Table> tables,
@@ -106,6 +116,7 @@ class StreamApplier {
     CO_ASSIGN_OR_RETURN(publisher_,
                         co_await CheckPublisherLog(&job_, &mapping_.tables(), source_.get()));
     CO_RETURN_IF_ERROR(co_await StorePublisherLog(&job_, publisher_.log));
+    if (job_.StoresTimes()) copies_end_ = EndOfCopies(mapping_.tables());
     std::string names;
     for (const std::string& name : job_.subscription.publications) {
       names += (names.empty() ? "" : ",") + QuotedName(name);
@@ -143,7 +154,10 @@ class StreamApplier {
     if (status.has_value() && !batch_.empty() && commit_lsn_ == 0 && due)
       status = co_await CommitBatch();
     CO_RETURN_IF_ERROR(status);
-    if (batch_.empty() && commit_lsn_ == 0 && complete_ > confirmed_) {
+    const bool is_between = batch_.empty() && commit_lsn_ == 0;
+    if (is_between && IsBeforeFirstOrigin() && complete_ >= copies_end_)
+      CO_RETURN_IF_ERROR(co_await StoreFirstOrigin());
+    if (is_between && !IsBeforeFirstOrigin() && complete_ > confirmed_) {
       confirmed_ = complete_;
       reply_due_ = reply_due_ || now_us - replied_us_ > kBatchUsMax;
     }
@@ -155,6 +169,18 @@ class StreamApplier {
       checked_us_ = now_us;
     }
     co_return Reply(now_us);
+  }
+
+  // Nothing is confirmed meanwhile, so the worker that ends this has read all skipped commits.
+  bool IsBeforeFirstOrigin() const { return applied_ == 0 && copies_end_ != 0; }
+
+  // Records the last commit that the copies include, although no change has been applied. Without
+  // it, the next connection could not tell the publisher from a copy of it that has diverged.
+  Task<SqlStatus> StoreFirstOrigin() {
+    constexpr int64_t kTimeOfNoCommit = 1;
+    if (commit_time_ == 0) commit_time_ = kTimeOfNoCommit;
+    CO_RETURN_IF_ERROR(co_await session_.Run(std::string("BEGIN")));
+    co_return co_await CommitBatch();
   }
 
   SqlStatus Reply(int64_t now_us) {
@@ -454,6 +480,7 @@ class StreamApplier {
   uint64_t applied_;             // the stored origin
   uint64_t confirmed_;           // nothing before it is needed again
   uint64_t complete_ = 0;        // all transactions before it have been read
+  uint64_t copies_end_ = 0;      // see EndOfCopies
   uint64_t commit_lsn_ = 0;      // of the source transaction that is being read; 0 between two
   int64_t commit_time_ = 0;      // of the last source transaction that was read
   // The commit time of the one that is being read. 0 if it has that of its origin's clock.

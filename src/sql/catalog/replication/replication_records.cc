@@ -143,6 +143,10 @@ SqlStatus AddReplicationRecord(std::string_view bytes, ReplicationRecords* recor
     Origin& origin = records->origins[oid] = {ReadPosition(r), ReadPosition(r)};
     if (!r.AtEnd()) origin.log = {ReadPosition(r), r.Id()};
     if (!r.AtEnd()) origin.last_commit_time = r.Signed();
+    if (!r.AtEnd()) {
+      origin.former_publications = r.List([&r] { return r.String(); });
+      origin.formerly_skipped_replicated = r.Bool();
+    }
   } else if (kind == 'e') {
     records->epochs[oid] = kv::Timestamp(ReadPosition(r));
   } else if (kind != 'n') {
@@ -364,6 +368,11 @@ void PutOrigin(kv::Txn* txn, DescriptorId oid, const Origin& origin) {
     WritePositions(w, {origin.log.system});
     w.Varint(origin.log.timeline);
     if (origin.last_commit_time != 0) w.SignedVarint(origin.last_commit_time);
+    if (origin.last_commit_time != 0 && !origin.former_publications.empty()) {
+      w.Varint(origin.former_publications.size());
+      for (const std::string& name : origin.former_publications) w.String(name);
+      w.Bool(origin.formerly_skipped_replicated);
+    }
   }
   txn->Put(ReplicationKey("origin", oid), w.Take());
 }

@@ -121,6 +121,9 @@ struct Origin {
   // The publisher's time of the last commit before `applied`, which identifies that commit. 0: not
   // known, as always before cluster format 9.
   int64_t last_commit_time = 0;
+  // The subscription's options when it read that commit. Empty: they have not changed since.
+  std::vector<std::string> former_publications = {};
+  bool formerly_skipped_replicated = false;
 };
 
 struct SubscriptionWorker {

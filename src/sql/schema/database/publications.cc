@@ -506,9 +506,11 @@ Task<SqlStatus> PutChangedSubscription(kv::Txn* txn, const Subscription* subscri
   ++origin.generation;
   // With other options, the publisher would send other commits.
   CO_ASSIGN_OR_RETURN(const auto before, co_await LockSubscription(txn, subscription->oid));
-  if (before.has_value() && (before->publications != subscription->publications ||
-                             before->skips_replicated != subscription->skips_replicated)) {
-    origin.last_commit_time = 0;
+  if (before.has_value() && origin.former_publications.empty() &&
+      (before->publications != subscription->publications ||
+       before->skips_replicated != subscription->skips_replicated)) {
+    origin.former_publications = before->publications;
+    origin.formerly_skipped_replicated = before->skips_replicated;
   }
   PutOrigin(txn, subscription->oid, origin);
   PutSubscription(txn, *subscription);

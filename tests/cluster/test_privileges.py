@@ -71,6 +71,24 @@ class PrivilegesTest(unittest.TestCase):
         self.assertEqual("1", ann.run("TABLE t"))
         self.assertIn("AUDIT: OBJECT", second.log_text())
 
+    def test_revoked_on_a_node_that_was_silent(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=3))
+        cluster.start()
+        c.wait_until(cluster.whole, 120, "all replicas exist")
+        first, silent = cluster.nodes[0], cluster.nodes[2]
+        first.sql("CREATE USER ann")
+        client = self.enterContext(c.Client(Ann(silent)))
+        self.assertEqual("", client.run("PREPARE nap AS SELECT pg_sleep(0); EXECUTE nap"))
+        silent.pause()
+        try:
+            # Once it counts as dead, no announcement is left in its socket.
+            c.wait_until(lambda: not cluster.whole(), 60, "the node is missed")
+            first.sql("REVOKE EXECUTE ON FUNCTION pg_sleep(float8) FROM public")
+            client.send("EXECUTE nap")
+        finally:
+            silent.resume()
+        self.assertRegex(client.process.stdout.readline(), "42501|57P03")
+
     def check_what_reads_no_table(self, first: c.Node, ann: c.Client, second: c.Node) -> None:
         """Nothing there comes from ranges, which would know of a change."""
         first.sql("""

@@ -240,8 +240,12 @@ Task<void> ClusterView::ResetStatements(uint32_t user, uint32_t database, int64_
 Task<void> ClusterView::AnnounceBuiltinPrivileges(kv::Timestamp changed_at) {
   sources_.catalog->ForgetBuiltinPrivileges(changed_at);
   if (sources_.access == nullptr) co_return;
-  co_await sources_.access->AskOthers(
-      Message(kBuiltinPrivileges, {static_cast<int64_t>(changed_at.raw())}));
+  std::string message = Message(kBuiltinPrivileges, {static_cast<int64_t>(changed_at.raw())});
+  const auto answers = co_await sources_.access->AskOthers(std::move(message));
+  if (std::ranges::all_of(answers, [](const auto& one) { return one.text.has_value(); })) co_return;
+  // The silent node's clock may be slower, as during a lead (ADR 38).
+  constexpr int64_t kSpareUs = 1'000'000;
+  co_await Sleep((Catalog::kRolesLeaseUs + kSpareUs) * 1000);
 }
 
 Task<void> ClusterView::TellClaims(NodeClaims told) {

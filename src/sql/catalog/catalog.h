@@ -113,9 +113,13 @@ class Catalog {
   uint64_t builtins_epoch() const { return builtins_epoch_.load(); }
   // Privileges on built-in objects have changed at `changed_at`, through any node.
   void ForgetBuiltinPrivileges(kv::Timestamp changed_at) ABSL_LOCKS_EXCLUDED(mu_);
-  // A node may miss that call. So every few seconds this returns true to one caller, which starts
-  // RefreshRoles in the background.
-  bool ClaimRolesRefresh(int64_t now_micros);
+  // A node may miss that call. So it trusts its roles only for this long after RefreshRoles began,
+  // and the caller of a change waits as long if a node does not answer.
+  static constexpr int64_t kRolesLeaseUs = 5'000'000;
+  bool HasRolesLease(kv::Timestamp now) const;
+  // Returns true to one caller in each half of a lease, which starts RefreshRoles.
+  bool ClaimRolesRefresh(kv::Timestamp now);
+  int64_t roles_claimed_us() const { return roles_claimed_us_.load(); }
   Task<void> RefreshRoles(kv::Db* db) ABSL_LOCKS_EXCLUDED(mu_);
 
   // The descriptor turned out to be old.
@@ -161,7 +165,8 @@ class Catalog {
   std::unique_ptr<Catalog> past_roles_;  // with present_: caches the roles of the past
   SnapshotCache snapshots_{nullptr};
   std::atomic<uint64_t> builtins_epoch_ = 0;
-  std::atomic<int64_t> next_refresh_micros_ = 0;
+  std::atomic<int64_t> roles_claimed_us_ = 0;
+  std::atomic<int64_t> roles_leased_until_us_ = 0;
   absl::Mutex mu_;
   std::map<NameKey, DescriptorId> ids_ ABSL_GUARDED_BY(mu_);
   // The names of schemas, as they were read last.

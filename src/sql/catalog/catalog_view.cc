@@ -147,6 +147,7 @@ const Roles* CatalogView::FindRoles(DescriptorId user) {
     need_roles_ = true;
     return nullptr;
   }
+  has_asked_about_public_ = has_asked_about_public_ || user == kPublicRole;
   // Roles that the transaction has read itself may be older than the epoch.
   if (user == kPublicRole) return roles_cached_ ? roles_.get() : FindRoles(kRootRoleId);
   const StoredRoles& stored = roles_->stored();

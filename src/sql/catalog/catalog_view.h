@@ -205,6 +205,7 @@ class CatalogView final : public NameSource {
   // do in this database, so callers must ask about no other role. kPublicRole is only for questions
   // about built-in objects, which need no guard: see Catalog::builtins_epoch.
   const Roles* FindRoles(DescriptorId user);
+  bool has_asked_about_public() const { return has_asked_about_public_; }
   // What others than its owner may do with a relation that was found here. For a built-in one,
   // FindRoles must come first.
   const RelationAccess& AccessOf(DescriptorId relation) const;
@@ -325,6 +326,7 @@ class CatalogView final : public NameSource {
   bool need_versions_ = false;
   bool need_snapshot_ = false;
   bool has_catalog_call_ = false;
+  bool has_asked_about_public_ = false;
   RolesPtr roles_;
   bool roles_cached_ = false;
   bool need_roles_ = false;

@@ -92,6 +92,7 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   if (options.checks_access) planned->bound_for = view->scope().user;
   planned->dependencies = view->dependencies();
   planned->name_guards = view->name_guards();
+  planned->trusts_public = view->has_asked_about_public();
   planned->pruning = PartitionPruning::Of(*planned, builder.TakePartitionScans());
   planned->has_side_effects = effects.any;
   planned->needs_snapshot = effects.needs_snapshot || reads_late;

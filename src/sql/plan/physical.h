@@ -598,7 +598,8 @@ struct PlannedStatement {
   bool calls_non_volatile = false;
   bool calls_routines = false;  // or triggers, or functions on large objects
   bool changes_large_objects = false;
-  bool never_waits = false;  // it locks rows with NOWAIT or SKIP LOCKED
+  bool trusts_public = false;  // it uses a built-in object that a REVOKE can close (ADR 41)
+  bool never_waits = false;    // it locks rows with NOWAIT or SKIP LOCKED
   // It changes or locks rows, or calls a built-in function that may have an effect. Unlike
   // has_side_effects, this leaves out what user-defined functions do.
   bool acts_itself = true;

@@ -13,18 +13,25 @@ void Catalog::ForgetBuiltinPrivileges(kv::Timestamp changed_at) {
   ++builtins_epoch_;
 }
 
-bool Catalog::ClaimRolesRefresh(int64_t now_micros) {
-  constexpr int64_t kIntervalMicros = 5'000'000;
-  int64_t due = next_refresh_micros_.load();
-  // The second condition holds after the clock has been set back.
-  const bool is_due = now_micros >= due || due - now_micros > 2 * kIntervalMicros;
-  return is_due && next_refresh_micros_.compare_exchange_strong(due, now_micros + kIntervalMicros);
+bool Catalog::HasRolesLease(kv::Timestamp now) const {
+  return now.wall_us() < roles_leased_until_us_.load();
+}
+
+bool Catalog::ClaimRolesRefresh(kv::Timestamp now) {
+  int64_t last_us = roles_claimed_us_.load();
+  return now.wall_us() - last_us >= kRolesLeaseUs / 2 &&
+         roles_claimed_us_.compare_exchange_strong(last_us, now.wall_us());
 }
 
 Task<void> Catalog::RefreshRoles(kv::Db* db) {
+  const int64_t until_us = db->Now().wall_us() + kRolesLeaseUs;
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "roles", .read_only = true});
-  // Nobody waits for the result, and a failure is retried with the next claim.
-  (void)co_await LoadRoles(txn.get());
+  // After a failure the lease runs out, and the next claim tries again.
+  const SqlResult<RolesPtr> loaded = co_await LoadRoles(txn.get());
+  if (loaded.has_value()) {
+    absl::MutexLock lock(&mu_);
+    roles_leased_until_us_ = std::max(roles_leased_until_us_.load(), until_us);
+  }
   co_await txn->Rollback();
 }
 

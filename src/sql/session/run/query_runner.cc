@@ -13,6 +13,7 @@
 #include "sql/services/plan_cache.h"
 #include "sql/services/statistics.h"
 #include "sql/session/retry/retry_policy.h"
+#include "sql/session/run/roles_lease.h"
 #include "sql/session/state/statement_snapshot.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/client_values.h"
@@ -228,14 +229,6 @@ bool ActsByPrivilegeAlone(const PlannedStatement& plan) {
          std::ranges::all_of(plan.dependencies, is_of_roles);
 }
 
-// No guard tells a statement without dependencies of a REVOKE whose announcement this node missed.
-void RefreshRolesIfDue(SessionState* state) {
-  const SessionServices& services = state->services();
-  if (state->settings().user().id == kRootRoleId) return;
-  if (!services.catalog->ClaimRolesRefresh(state->statement_micros())) return;
-  services.scope->Spawn(services.executor, services.catalog->RefreshRoles(services.db));
-}
-
 // A variable or parameter may be older than a change of its composite type.
 SqlStatus CheckParametersFit(const PreparedStatement& statement, const PlannedStatement& plan,
                              const std::vector<Datum>& parameters, const SessionTypes& types) {
@@ -263,7 +256,8 @@ Task<SqlResult<std::unique_ptr<Execution>>> QueryRunner::Open(PlanPtr plan,
   // After the wait, which may be for a schema change, and before any read, which proves them.
   catalog_.AddGuards(*plan, parameters);
   if (!state_.routines().is_running()) state_.routines().NoteGuarded(plan);
-  if (plan->dependencies.empty()) RefreshRolesIfDue(&state_);
+  if (NeedsRolesLease(*plan, &state_))
+    CO_RETURN_IF_ERROR(co_await AwaitRolesLease(plan.get(), &state_));
   const bool may_have_waited = kv->costs().requests != requests;
   // Once a function has run a statement, only a replay could make up for an outdated plan.
   const bool checks_first = plan->calls_routines &&

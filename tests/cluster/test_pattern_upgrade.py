@@ -2,6 +2,7 @@
 Finalizing, or restoring a backup from before it, repairs the indexes whose values change, and lists the
 other definitions."""
 
+import subprocess
 import tarfile
 import unittest
 
@@ -177,6 +178,11 @@ class PatternUpgradeTest(unittest.TestCase):
             self.check_conflicts_wait_for_the_user(upgraded)
             self.check_the_remedies(upgraded)
             self.check_dumps_as_today(upgraded)
+        for what in ("--table=guests", "--database=defaultdb"):
+            refused = subprocess.run([c.binary(), "restore", "--insecure", f"--host={node.rpc}",
+                                      f"--from={place}", what, "--as=changed"],
+                                     capture_output=True, text=True, check=False)
+            self.assertIn("generated column stored of guests may get other values", refused.stderr)
         steno(node, "restore", f"--from={place}", "--table=notes", "--as=old_notes")
         self.check_fails(node, "23514", "INSERT INTO old_notes VALUES ('xMr Li')")
 

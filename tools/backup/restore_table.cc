@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -9,11 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "backup/changed_meanings.h"
 #include "backup/counter_repair.h"
 #include "backup/job_pause.h"
 #include "backup/needed_tablespaces.h"
 #include "backup/table_definition.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/objects/cron_objects.h"
 #include "sql/parser/parser.h"
@@ -47,6 +50,7 @@ class TableRestorer {
       : wanted_(request.table),
         as_(request.as),
         keeps_placement_(!request.ignores_placement),
+        keeps_results_(!request.accepts_changed_results),
         options_(std::move(options)),
         domains_(domains) {}
 
@@ -61,6 +65,7 @@ class TableRestorer {
                         kv::keys::Comments().Contains(version.key) ||
                         kv::keys::Descriptors().Contains(version.key);
       if (read) catalog_.emplace_back(version.key, *version.value);
+      if (version.key == kv::keys::Setting(kv::kFormat.name)) format_ = *version.value;
       return absl::OkStatus();
     }
     if (tables_.empty()) RETURN_IF_ERROR(Begin());
@@ -101,6 +106,7 @@ class TableRestorer {
     options_.database = tables_[0]->database();
     const std::string error = connection_.Open(options_);
     if (!error.empty()) return absl::UnavailableError(error);
+    if (keeps_results_) RETURN_IF_ERROR(CheckResultsStay());
     ASSIGN_OR_RETURN(
         const TypeChanges changes,
         FindTypeChanges(tables_[0]->descriptor(), tables_[0]->names(), domains_, &connection_));
@@ -120,6 +126,15 @@ class TableRestorer {
     RETURN_IF_ERROR(LendToFormerOwners());
     // For the functions that checks, generated columns and indexes call.
     return StatusOf(connection_.UseInheritedPath());
+  }
+
+  absl::Status CheckResultsStay() {
+    ASSIGN_OR_RETURN(const std::vector<std::string> format, Column("SHOW steno.format"));
+    const auto is_restored = [this](const sql::Relation& relation) {
+      return std::ranges::any_of(
+          tables_, [&](const auto& one) { return one->descriptor().id == sql::IdOf(relation); });
+    };
+    return CheckMeaningsStay(tables_[0]->catalog(), {format_, format.at(0)}, is_restored);
   }
 
   void RaiseSequences() {
@@ -259,6 +274,8 @@ class TableRestorer {
   const std::string& wanted_;
   const std::string& as_;
   const bool keeps_placement_;
+  const bool keeps_results_;
+  std::string format_;  // of the backup
   shell::ConnectionOptions options_;
   const Domains domains_;
   bool violates_domain_ = false;

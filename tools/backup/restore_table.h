@@ -25,6 +25,7 @@ struct TableRestore {
   std::string as;
   // It goes to the tablespace of its database.
   bool ignores_placement = false;
+  bool accepts_changed_results = false;  // see changed_meanings.h
 };
 
 // `connection`: to a node, as root; its database is the default for the table. AlreadyExists where

@@ -45,6 +45,7 @@ struct BackupFlags {
   std::string database;
   std::string as;
   bool ignores_placement = false;
+  bool accepts_changed_results = false;
 };
 
 int Fail(std::string_view what, const absl::Status& status) {
@@ -190,8 +191,10 @@ int RestoreOne(const BackupFlags& flags, backup::Place* place, const backup::Cha
   constexpr char kCommand[] = "restore";
   const auto connection = SqlOf(flags.host, "steno restore");
   if (!connection.ok()) return Fail(kCommand, connection.status());
-  const backup::TableRestore request{
-      .table = flags.table, .as = flags.as, .ignores_placement = flags.ignores_placement};
+  const backup::TableRestore request{.table = flags.table,
+                                     .as = flags.as,
+                                     .ignores_placement = flags.ignores_placement,
+                                     .accepts_changed_results = flags.accepts_changed_results};
   const auto restored = backup::RestoreTable(place, chain, request, *connection,
                                              [&](int64_t bytes) { progress->Add(bytes); });
   if (!restored.ok()) return Fail(kCommand, restored.status());
@@ -209,7 +212,8 @@ int RestoreOneDatabase(const BackupFlags& flags, backup::Place* place, const bac
   const DatabaseRestore request{.target = flags.host,
                                 .database = flags.database,
                                 .new_name = flags.as.empty() ? flags.database : flags.as,
-                                .ignores_placement = flags.ignores_placement};
+                                .ignores_placement = flags.ignores_placement,
+                                .accepts_changed_results = flags.accepts_changed_results};
   const auto remarks =
       RestoreDatabase(place, chain, request, [&](int64_t bytes) { progress->Add(bytes); });
   if (!remarks.ok()) return Fail("restore", remarks.status());
@@ -342,6 +346,9 @@ static void AddRestore(CLI::App& app, int* exit_code) {
   restore->add_flag("--ignore-placement", from->ignores_placement,
                     "Restore a cluster's tablespaces without their placement, or a table or "
                     "database without its tablespaces");
+  restore->add_flag("--accept-changed-results", from->accepts_changed_results,
+                    "Restore a table or database although its definitions may give other results "
+                    "than in the backup");
   restore->callback([from, restore, table, exit_code] {
     // CLI11's excludes() would also refuse STENO_TABLE, which the flag overrides.
     if (restore->count("--database") > 0) {

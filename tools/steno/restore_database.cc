@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -16,10 +17,12 @@
 #include <variant>
 
 #include "absl/strings/str_join.h"
+#include "backup/changed_meanings.h"
 #include "backup/needed_tablespaces.h"
 #include "backup/restore.h"
 #include "base/rng.h"
 #include "base/status_macros.h"
+#include "kv/api/cluster_settings.h"
 #include "kv/api/keys.h"
 #include "kv/api/versions.h"
 #include "migrate/access.h"
@@ -27,6 +30,8 @@
 #include "net/rpc/rpc.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/objects/cron_objects.h"
+#include "sql/catalog/snapshot/snapshot_of.h"
+#include "sql/catalog/upgrade/hidden_names.h"
 #include "steno/scratch_node.h"
 #include "steno/sql_address.h"
 
@@ -173,6 +178,39 @@ bool OpenDatabase(const std::string& name, std::string* versions) {
   if (was_closed) *versions = std::move(changed);
   return was_closed;
 }
+
+// The catalog as the backup has it, before the temporary node's upgrade steps.
+class BackupCatalog {
+ public:
+  void Add(const std::string& versions) {
+    const kv::Span descriptors = kv::keys::Descriptors();
+    const kv::Span access = kv::keys::AllAccess();
+    const kv::Key format = kv::keys::Setting(kv::kFormat.name);
+    kv::VersionReader reader(versions);
+    for (kv::KeyVersion version; reader.Next(&version);) {
+      if (version.key == format) format_ = *version.value;
+      if (descriptors.Contains(version.key) || access.Contains(version.key)) {
+        entries_.emplace_back(version.key, *version.value);
+      }
+    }
+  }
+
+  absl::Status CheckResultsStay(const std::string& name, migrate::Database& cluster) const {
+    const auto catalog = sql::SnapshotOf(entries_);
+    if (!catalog.has_value()) return absl::DataLossError(catalog.error().message);
+    ASSIGN_OR_RETURN(const std::string target, cluster.Value("SHOW steno.format"));
+    const auto is_restored = [&](const sql::Relation& relation) {
+      return std::ranges::any_of((*catalog)->databases, [&](const sql::DatabaseDescriptor& one) {
+        return one.name == name && one.id == sql::DatabaseOfObject(relation);
+      });
+    };
+    return backup::CheckMeaningsStay(**catalog, {format_, target}, is_restored);
+  }
+
+ private:
+  std::vector<std::pair<std::string, std::string>> entries_;
+  std::string format_;
+};
 
 absl::Status OpenAsRoot(const HostFlags& host, const std::string& database,
                         migrate::Database* out) {
@@ -427,6 +465,7 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   const HostFlags host = scratch->host();
   rpc::AdminClient client(host.host, kScratchCallMsMax, host.certificates());
   bool is_closed = false;
+  BackupCatalog catalog;
   sql::Tablespaces tablespaces;
   std::vector<std::string> remarks;
   const backup::RestoreOptions options{
@@ -437,10 +476,13 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   RETURN_IF_ERROR(backup::RestoreBackup(
       place, chain,
       [&](std::string versions, bool last) {
+        catalog.Add(versions);
         is_closed |= OpenDatabase(request.database, &versions);
         return client.Restore(std::move(versions), last);
       },
       on_bytes, options));
+  if (!request.accepts_changed_results)
+    RETURN_IF_ERROR(catalog.CheckResultsStay(request.database, cluster));
   migrate::Database restored;
   RETURN_IF_ERROR(OpenAsRoot(host, request.database, &restored));
   ASSIGN_OR_RETURN(const auto settings, restored.Column(kSettingsOfDatabase));

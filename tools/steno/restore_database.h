@@ -21,7 +21,8 @@ struct DatabaseRestore {
   HostFlags target;
   std::string database;  // in the backup
   std::string new_name;
-  bool ignores_placement = false;  // all of it goes to pg_default
+  bool ignores_placement = false;        // all of it goes to pg_default
+  bool accepts_changed_results = false;  // see backup/changed_meanings.h
 };
 
 // Returns what is left out, a line each. AlreadyExists if the new name is in use.

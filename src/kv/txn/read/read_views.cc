@@ -119,9 +119,13 @@ void ReadViews::SetView(ReadViewPtr view) {
     std::deque<PastReads>& all = past_.all;
     all.push_back({left->time.read_ts(), left->AllReads()});
     if (all.size() <= kPastReadsMax) continue;
-    all[1].at = std::min(all[0].at, all[1].at);
-    for (const Span& span : all[0].reads.ToSpans()) all[1].reads.Add(span);
+    // The first set has the reads of all older statements, so it is the one that stays.
+    PastReads oldest = std::move(all[0]);
+    oldest.at = std::min(oldest.at, all[1].at);
+    for (const Span& span : all[1].reads.ToSpans()) oldest.reads.Add(span);
     all.pop_front();
+    all.pop_front();
+    all.push_front(std::move(oldest));
   }
 }
 

@@ -20,6 +20,7 @@
 #include "sql/types/numeric/numeric_math.h"
 #include "sql/types/scalar_text.h"
 #include "sql/types/text/regex.h"
+#include "sql/types/text/regex_cache.h"
 #include "sql/types/text/text_util.h"
 
 namespace steno::sql {
@@ -526,9 +527,23 @@ class Evaluator {
   std::optional<SqlError> fatal_;
 };
 
+using JsonPathPtr = std::shared_ptr<const JsonPath>;
+
+// A statement searches all of its rows by the same few paths.
+SqlResult<JsonPathPtr> ParsedPath(std::string_view text) {
+  thread_local RegexCache<JsonPathPtr> cache;
+  const auto parse = [text]() -> SqlResult<JsonPathPtr> {
+    ASSIGN_OR_RETURN(JsonPath path, ParseJsonPath(text));
+    return std::make_shared<const JsonPath>(std::move(path));
+  };
+  // A tree takes far more memory than its text, and no statement is charged for the cache.
+  constexpr size_t kKeptBytesMax = 512;
+  return text.size() > kKeptBytesMax ? parse() : cache.Get(std::string(text), parse);
+}
+
 // A search, with all that its items point into.
 struct Search {
-  JsonPath path;
+  JsonPathPtr path;
   JsonValue document;
   JsonValue variables;
   Items found;
@@ -541,7 +556,7 @@ SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
                                        const Datum& variables, const FormatSettings* zone,
                                        std::span<const std::string> datetimes = {}) {
   auto search = std::make_unique<Search>();
-  ASSIGN_OR_RETURN(search->path, ParseJsonPath(path.as_string()));
+  ASSIGN_OR_RETURN(search->path, ParsedPath(path.as_string()));
   ASSIGN_OR_RETURN(search->document, ParseJson(document.as_string()));
   ASSIGN_OR_RETURN(search->variables, ParseJson(variables.as_string()));
   if (search->variables.kind != JsonValue::Kind::kObject) {
@@ -549,7 +564,7 @@ SqlResult<std::unique_ptr<Search>> Run(const Datum& document, const Datum& path,
         .WithDetail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.");
   }
   search->evaluator =
-      std::make_unique<Evaluator>(search->path, search->document, search->variables, zone);
+      std::make_unique<Evaluator>(*search->path, search->document, search->variables, zone);
   for (const std::string& name : datetimes) {
     const JsonValue* const item = search->variables.Find(name);
     // Infinite values stay strings.
@@ -584,7 +599,7 @@ SqlResult<JsonPathResult> JsonPathFind(const Datum& document, const Datum& path,
   ASSIGN_OR_RETURN(const std::unique_ptr<Search> search,
                    Run(document, path, variables, &settings, datetimes));
   if (search->fatal) return search->status.error();
-  JsonPathResult result{.items = {}, .status = search->status, .strict = search->path.strict};
+  JsonPathResult result{.items = {}, .status = search->status, .strict = search->path->strict};
   for (const JsonValue* item : search->found) {
     std::string text;
     AppendJsonb(*item, &text);
@@ -598,7 +613,7 @@ SqlResult<Datum> JsonPathExists(const Datum& document, const Datum& path, const 
   ASSIGN_OR_RETURN(const std::unique_ptr<Search> search, Run(document, path, variables, zone));
   if (search->fatal) return search->status.error();
   // A lax search ends with the first item.
-  const bool enough = !search->path.strict && !search->found.empty();
+  const bool enough = !search->path->strict && !search->found.empty();
   if (search->status.has_value() || enough) return Datum::Bool(!search->found.empty());
   if (silent) return Datum::Null();
   return search->status.error();

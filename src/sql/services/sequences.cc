@@ -32,6 +32,16 @@ bool IsSetMark(const SequenceRun& run) {
   return run.count == 0;
 }
 
+// Returns the size of the block that follows one of `last` numbers, which has lasted so long. A
+// block is skipped if its node exits, so only a busy sequence gets a large one.
+int64_t NextBlockSize(int64_t last, int64_t lasted_us) {
+  constexpr int64_t kIdleMax = 32;
+  constexpr int64_t kBusyMax = 1024;
+  constexpr int64_t kBusyUsPerNumber = 1000;
+  const bool is_busy = lasted_us <= last * kBusyUsPerNumber;
+  return std::clamp<int64_t>(last * 2, 1, is_busy ? kBusyMax : kIdleMax);
+}
+
 // What needs no round.
 template <typename T>
 Task<Sequences::Answer<T>> Given(SqlResult<T> value) {
@@ -180,6 +190,18 @@ std::optional<Sequences::Runs> Sequences::TakeFromBlock(const KnownSequence& kno
   return Advance(*known.sequence, count, &block.given);
 }
 
+// The write that reserved the block has raised this node's commit floor already.
+std::optional<Sequences::Runs> Sequences::TryTake(const KnownSequence& known, int64_t count) {
+  const kv::Timestamp written = BlockFor(known, count);
+  if (written.empty() || known.version.empty()) return std::nullopt;
+  // The version counts, and not the value: setval() may have stored the same one again.
+  const kv::Guard guards[] = {{SequenceKey(*known.sequence), written},
+                              {kv::keys::Descriptor(known.sequence->id), known.version}};
+  std::string value;
+  if (!db_->TryGet(guards[0].key, guards, &value).value_or(false)) return std::nullopt;
+  return TakeFromBlock(known, written, count);
+}
+
 Task<Sequences::Answer<Sequences::Runs>> Sequences::Take(KnownSequence known, int64_t count) {
   const kv::Timestamp written = BlockFor(known, count);
   if (written.empty()) co_return co_await TakeMore(std::move(known), count);
@@ -212,7 +234,7 @@ Task<Sequences::Answer<Sequences::Runs>> Sequences::TakeMore(KnownSequence known
     runs = Advance(*known.sequence, count, &next.given);
     if (runs.empty()) return std::nullopt;
     if (goes_on && !known.version.empty()) {
-      next.ahead = std::clamp<int64_t>(last.ahead * 2, 1, kAheadMax);
+      next.ahead = NextBlockSize(last.ahead, db_->Now().wall_us() - last.written.wall_us());
     }
     SequenceValue behind = next.given;
     for (const SequenceRun& run : Advance(*known.sequence, next.ahead, &behind)) {
@@ -244,6 +266,7 @@ Task<std::optional<SequenceAnswer>> Sequences::Forward(const KnownSequence& know
 
 // Other sessions may wait for its round, which an interrupt must therefore not end.
 Task<Sequences::Answer<Sequences::Runs>> Sequences::Next(KnownSequence known, int64_t count) {
+  if (std::optional<Runs> runs = TryTake(known, count)) co_return runs;
   auto answer = co_await AwaitApart(scope_, NextAnywhere(std::move(known), count));
   if (!answer.has_value()) co_return InterruptibleStatement::CurrentError();
   co_return *std::move(answer);

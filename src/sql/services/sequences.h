@@ -103,7 +103,6 @@ class Sequences {
   static BlockKey BlockOf(const KnownSequence& known) {
     return {known.sequence->id, known.sequence->value_id};
   }
-  static constexpr int64_t kAheadMax = 32;
 
   // From the block alone; null: it has not so many, or is another one than at
   // `written`.
@@ -112,6 +111,8 @@ class Sequences {
   // When the stored value was written which the block rests on; empty: there
   // are too few numbers.
   kv::Timestamp BlockFor(const KnownSequence& known, int64_t count) ABSL_LOCKS_EXCLUDED(mu_);
+  // From the block, if this node's replica can confirm it without a wait.
+  std::optional<Runs> TryTake(const KnownSequence& known, int64_t count);
   Task<Answer<Runs>> Take(KnownSequence known, int64_t count);
   Task<Answer<Runs>> TakeMore(KnownSequence known, int64_t count);
   // Gives the lead to who came meanwhile. The orders of this request.

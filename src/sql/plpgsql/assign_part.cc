@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/plpgsql/domain_checks.h"
 #include "sql/types/array_functions.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/json/json_edit.h"
 
 namespace steno::sql::plpgsql {
@@ -98,6 +100,42 @@ SqlResult<Datum> WithPart(const Value& whole, std::span<const Step> steps, const
     return WithElements(whole, steps, value, settings);
   return errors::DatatypeMismatch(fmt::format(
       "cannot subscript type {} because it does not support subscripting", FormatType(whole.type)));
+}
+
+bool HoldsPlainArray(const Slot& slot, const FormatSettings& settings) {
+  return !slot.is_row && IsTrueArray(slot.type.id) && !slot.value.is_null() &&
+         !IsRowType(ElementOf(slot.type.id)) && !HasDomain(slot, settings);
+}
+
+SqlResult<bool> TryStoreElement(Slot* slot, std::span<const Step> steps, const Value& value,
+                                const FormatSettings& settings) {
+  const bool is_element =
+      steps.size() == 1 && steps[0].part->field.empty() && !steps[0].part->slice;
+  if (!is_element || !HoldsPlainArray(*slot, settings)) return false;
+  const std::vector<ArrayValue::Dimension>& dimensions = slot->value.as_array().dimensions;
+  if (dimensions.size() != steps[0].subscripts.size()) return false;
+  int64_t offset = 0;
+  for (size_t i = 0; i < dimensions.size(); ++i) {
+    const std::optional<Value>& index = steps[0].subscripts[i];
+    if (!index.has_value()) return false;
+    ASSIGN_OR_RETURN(const Datum number, Convert(*index, Type{TypeId::kInt4}, settings));
+    if (number.is_null()) return false;
+    const int64_t at = number.as_int() - dimensions[i].lower_bound;
+    if (at < 0 || (at >= dimensions[i].length && dimensions.size() > 1)) return false;
+    offset = (offset * dimensions[i].length) + at;
+  }
+  const Type type{ElementOf(slot->type.id), slot->type.typmod};
+  ASSIGN_OR_RETURN(const Datum element, Convert(value, type, settings));
+  return slot->value.TrySetElement(static_cast<size_t>(offset), element);
+}
+
+SqlResult<Value> AppendElement(Slot* slot, const Datum& element) {
+  Datum& array = slot->value;
+  if (array.TrySetElement(array.as_array().elements.size(), element))
+    return Value{slot->type, array};
+  const EvaluationScope scope;
+  ASSIGN_OR_RETURN(Datum longer, kernels::ArrayAppend(array, element));
+  return Value{slot->type, std::move(longer)};
 }
 
 }  // namespace steno::sql::plpgsql

@@ -19,4 +19,14 @@ struct Step {
 SqlResult<Datum> WithPart(const Value& whole, std::span<const Step> steps, const Value& value,
                           const FormatSettings& settings);
 
+// Whether the slot holds an array that has no domain to check after a change.
+bool HoldsPlainArray(const Slot& slot, const FormatSettings& settings);
+// Stores `value` in one element of the slot's array without copying the others. Returns false if
+// the steps need WithPart. The slot changes only if it returns true.
+SqlResult<bool> TryStoreElement(Slot* slot, std::span<const Step> steps, const Value& value,
+                                const FormatSettings& settings);
+// Returns the slot's array with one more element, to be stored in the slot. That may have it
+// already, unless this fails. REQUIRES: HoldsPlainArray.
+SqlResult<Value> AppendElement(Slot* slot, const Datum& element);
+
 }  // namespace steno::sql::plpgsql

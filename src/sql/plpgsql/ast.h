@@ -15,7 +15,8 @@ struct Sql {
   int scope = 0;     // in Function::scopes: which variables it sees
   int id = -1;       // counts the function's pieces, for who keeps their plans
   bool is_expression = false;
-  int position = 0;  // where the text begins, 1-based, in characters
+  int position = 0;      // where the text begins, 1-based, in characters
+  int assigned_to = -1;  // the variable that the value replaces as a whole; -1: none
 };
 
 struct Variable {

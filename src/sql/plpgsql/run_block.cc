@@ -218,7 +218,7 @@ Task<SqlStatus> Interpreter::StoreCheckedField(const Target* target, Value value
 Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
   Target whole{.variable = target->variable, .field = target->field};
   Slot& slot = SlotOf(target->variable);
-  Value now{slot.type, slot.value};
+  Value now{slot.type, Datum()};
   if (!slot.is_row && !target->field.empty()) co_return StoreField(*target, value);
   if (slot.is_row) {
     const int field = slot.shape == nullptr ? -1 : slot.shape->Find(target->field);
@@ -236,6 +236,10 @@ Task<SqlStatus> Interpreter::StorePart(const Target* target, Value value) {
       CO_ASSIGN_OR_RETURN(step.subscripts.back(), co_await Evaluate(&subscript));
     }
   }
+  CO_ASSIGN_OR_RETURN(const bool is_stored, TryStoreElement(&slot, steps, value, host_.settings()));
+  if (is_stored) co_return SqlStatus();
+  // Only now, because a second reference would have kept the array from changing in place.
+  if (!slot.is_row) now.value = slot.value;
   CO_ASSIGN_OR_RETURN(now.value, WithPart(now, steps, value, host_.settings()));
   // It has the variable's type, but its new part has not been checked.
   const DeclaredType type{now.type};

@@ -366,6 +366,8 @@ SqlStatus StatementParser::Assignment(Statement* out) {
   ASSIGN_OR_RETURN(out->targets.emplace_back(), ReadTarget());
   if (!in_.TakeSymbol(":=")) RETURN_IF_ERROR(in_.ExpectSymbol("="));
   ASSIGN_OR_RETURN(out->sql, Expression({}));
+  const Target& target = out->targets[0];
+  if (target.field.empty() && target.parts.empty()) out->sql.assigned_to = target.variable;
   return Semicolon();
 }
 

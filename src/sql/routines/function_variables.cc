@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "sql/catalog/objects/definitions.h"
+#include "sql/expr/function.h"
+#include "sql/plpgsql/assign_part.h"
 
 namespace steno::sql {
 
@@ -31,6 +33,17 @@ ExprPtr OptionalRow(const plpgsql::RowShape& shape, TypeId declared, ExprList fi
 }
 
 }  // namespace
+
+int OnlyVariable(const plpgsql::Function& function, const plpgsql::Sql& sql) {
+  std::string name;
+  for (const char c : sql.text) {
+    const bool upper = c >= 'A' && c <= 'Z';
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+    if (!upper && !plain) return -1;
+    name += static_cast<char>(upper ? c | 0x20 : c);
+  }
+  return function.Find(sql.scope, name);
+}
 
 void FunctionVariables::Begin() {
   parameters_.clear();
@@ -110,6 +123,25 @@ std::vector<plpgsql::Value> FunctionVariables::Inputs() const {
   for (size_t i = 0; i < values.size(); ++i) inputs.push_back({parameters_[i].type, values[i]});
   for (const auto& [variable, type] : row_types_) inputs.push_back(SlotOf(variable).Whole());
   return inputs;
+}
+
+Slot* FunctionVariables::ArrayAppendedTo(const plpgsql::Sql& sql, const Expr& e,
+                                         plpgsql::Frame* frame,
+                                         const FormatSettings& settings) const {
+  const bool may_append = sql.assigned_to >= 0 && e.kind == ExprKind::kFunction &&
+                          e.args.size() == 2 && e.args[0]->kind == ExprKind::kParameter &&
+                          (e.function->name == "||" || e.function->name == "array_append");
+  if (!may_append) return nullptr;
+  const Parameter& array = parameters_.at(static_cast<size_t>(e.args[0]->index));
+  if (array.variable != sql.assigned_to || array.field != -1 || !array.table.empty())
+    return nullptr;
+  Slot& slot = frame->slots[static_cast<size_t>(sql.assigned_to)];
+  if (!plpgsql::HoldsPlainArray(slot, settings)) return nullptr;
+  // A cast, or the check of a user-defined type, may fail later and must leave the old value.
+  const TypeId element = ElementOf(slot.type.id);
+  const bool fits = e.type == slot.type && e.type.typmod < 0 && e.args[1]->type.id == element &&
+                    !IsOwnType(element);
+  return fits ? &slot : nullptr;
 }
 
 ExprPtr FunctionVariables::Use(Parameter parameter) {

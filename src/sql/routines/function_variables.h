@@ -20,6 +20,9 @@ struct TransitionTable {
 };
 using TransitionTables = std::map<std::string, TransitionTable>;
 
+// The variable that is all of the expression; -1: it is more.
+int OnlyVariable(const plpgsql::Function& function, const plpgsql::Sql& sql);
+
 // Belongs to one statement. Plans that were made with it hold as long as Holds() says so.
 class FunctionVariables final : public StatementVariables {
  public:
@@ -37,6 +40,10 @@ class FunctionVariables final : public StatementVariables {
   bool Holds() const;
   // Returns the values that the statement reads, and the rows that it reads as a whole.
   std::vector<plpgsql::Value> Inputs() const;
+  // If `sql`, which is bound as `e`, assigns `a || element` or array_append(a, element) to `a`,
+  // returns the slot of `a` for plpgsql::AppendElement. Otherwise null.
+  plpgsql::Slot* ArrayAppendedTo(const plpgsql::Sql& sql, const Expr& e, plpgsql::Frame* frame,
+                                 const FormatSettings& settings) const;
 
   std::vector<Datum> Values() const override;
   std::vector<Type> Types() const override;

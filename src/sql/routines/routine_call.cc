@@ -14,6 +14,7 @@
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
+#include "sql/plpgsql/assign_part.h"
 #include "sql/routines/row_collector.h"
 #include "sql/routines/table_use.h"
 #include "sql/session/plans/current_of.h"
@@ -77,18 +78,6 @@ SqlError Placed(SqlError error, const std::string& text, int shift, bool is_expr
     error.context += (error.context.empty() ? "" : "\n") + ("SQL statement \"" + text + "\"");
   }
   return error;
-}
-
-// The variable that is all of the expression; -1: it is more.
-int OnlyVariable(const plpgsql::Function& function, const Sql& sql) {
-  std::string name;
-  for (const char c : sql.text) {
-    const bool upper = c >= 'A' && c <= 'Z';
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
-    if (!upper && !plain) return -1;
-    name += static_cast<char>(upper ? c | 0x20 : c);
-  }
-  return function.Find(sql.scope, name);
 }
 
 // Whether printing the variable takes the names of the catalog.
@@ -534,8 +523,13 @@ Task<SqlResult<Value>> RoutineCall::EvaluateExpression(const Sql* sql, Frame* fr
     const bool sees_more = state_.txn().looks_again() && is_volatile() && sql->id >= 0 &&
                            Awaited::By({expression}).routines;
     kv::ViewPtr outer = sees_more ? state_.txn().BeginInner() : nullptr;
-    SqlResult<Value> value = co_await EvaluateAlone(expression, variables->Values(), lookups);
+    Slot* const grown = held_.has_moved()
+                            ? nullptr
+                            : variables->ArrayAppendedTo(*sql, *expression, frame, settings());
+    SqlResult<Value> value = co_await EvaluateAlone(
+        grown == nullptr ? expression : expression->args[1], variables->Values(), lookups);
     state_.txn().EndInner(std::move(outer));
+    if (value.has_value() && grown != nullptr) value = plpgsql::AppendElement(grown, value->value);
     if (!value.has_value()) co_return Placed(std::move(value).error(), sql->text, shift, true);
     value->domain = plan->columns[0].domain;
     if (held_.has_moved()) CO_RETURN_IF_ERROR(held_.Check(*value));

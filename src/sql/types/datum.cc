@@ -29,7 +29,7 @@ struct Nesting {
 template <typename T>
 struct BoxedContainer : Boxed<T> {
   BoxedContainer(T v, Nesting inside) : Boxed<T>(std::move(v)), nesting(inside) {}
-  const Nesting nesting;
+  Nesting nesting;
 };
 
 // `object_of` returns the heap object of a part.
@@ -138,6 +138,32 @@ const ArrayValue& Datum::as_array() const {
 const RecordValue& Datum::as_record() const {
   DCHECK(kind_ == Kind::kRecord);
   return Unbox<RecordValue>(object_);
+}
+
+bool Datum::TrySetElement(size_t offset, const Datum& element) {
+  DCHECK(kind_ == Kind::kArray);
+  if (object_->refs.load(std::memory_order_acquire) != 1) return false;
+  auto& box = static_cast<BoxedContainer<ArrayValue>&>(const_cast<internal::HeapObject&>(*object_));
+  ArrayValue& array = box.value;
+  // Rows would change the nesting.
+  if (IsRowType(array.element)) return false;
+  const size_t size = array.elements.size();
+  if (offset < size) {
+    array.elements[offset] = element;
+    return true;
+  }
+  if (offset > size || array.dimensions.size() != 1) return false;
+  ArrayValue::Dimension& only = array.dimensions[0];
+  if (only.length >= kArrayElementsMax || only.lower_bound >= INT32_MAX - 1 - only.length) {
+    return false;
+  }
+  const EvaluationScope scope;
+  array.elements.push_back(element);
+  ++only.length;
+  ++box.nesting.values;
+  CountValue(size * sizeof(Datum), -1);
+  CountValue((size + 1) * sizeof(Datum), 1);
+  return true;
 }
 
 void Datum::Destroy() {

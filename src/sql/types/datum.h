@@ -154,6 +154,10 @@ class Datum {
   const ArrayValue& as_array() const;
   const RecordValue& as_record() const;
 
+  // Replaces the element at `offset` of an array, or appends one to an array of one dimension,
+  // without a copy. Returns false, and changes nothing, if it cannot or if the array is shared.
+  bool TrySetElement(size_t offset, const Datum& element);
+
   // Bytes that the value keeps on the heap, counting shared objects in full; for memory accounting.
   size_t HeapBytes() const;
 

@@ -60,14 +60,29 @@ bool IsMuchElse(const TableStats* before, const TableStats& now) {
   return a > b * kTimes || b > a * kTimes;
 }
 
-// Whether the table is no longer in the tablespace that this descriptor names.
-Task<bool> HasLeftTablespace(kv::Db* db, TablePtr table) {
+// No commit depends on the page, nor on that all pages are of one moment.
+Task<kv::KvResult<kv::ScanPage>> ReadPageForStats(kv::Db* db, kv::Txn* within, kv::Span span) {
+  if (within != nullptr) {
+    // Moving the transaction's snapshot past an uncertain write could fail with 40001.
+    auto page = co_await within->Scan(std::move(span), kv::ScanOptions{.newest = true});
+    const kv::ReadId read = within->last_read();
+    if (page.has_value() && read != 0) within->Use(read, {.to_end = false});
+    co_return page;
+  }
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "statistics", .read_only = true});
-  const auto stored = co_await Catalog::ReadDescriptor(txn.get(), table->id, /*lock=*/false);
+  auto page = co_await txn->Scan(std::move(span), kv::ScanOptions());
   co_await txn->Rollback();
-  if (!stored.has_value() || !stored->has_value()) co_return false;
+  co_return page;
+}
+
+// Returns the table's committed tablespace; none if there is no such table, or no answer.
+Task<std::optional<kv::TablespaceId>> CommittedTablespace(kv::Db* db, DescriptorId table) {
+  const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "statistics", .read_only = true});
+  const auto stored = co_await Catalog::ReadDescriptor(txn.get(), table, /*lock=*/false);
+  co_await txn->Rollback();
+  if (!stored.has_value() || !stored->has_value()) co_return std::nullopt;
   const auto* const now = std::get_if<TableDescriptor>(&**stored);
-  co_return now != nullptr && now->tablespace != table->tablespace;
+  co_return now == nullptr ? std::nullopt : std::optional(now->tablespace);
 }
 
 }  // namespace
@@ -182,7 +197,7 @@ Task<bool> Statistics::LookFirst(std::set<TableKeyId> unseen) {
 
 Task<SqlStatus> Statistics::ReadIndex(TablePtr table, const IndexDescriptor* index,
                                       StatsBuilder* out, std::function<SqlStatus()> go_on,
-                                      int64_t rest_factor) {
+                                      kv::Txn* within, int64_t rest_factor) {
   std::vector<int> ordinals(index->primary ? table->columns.size() : 0);
   std::iota(ordinals.begin(), ordinals.end(), 0);
   const RowReader reader(table.get(), index, ordinals);
@@ -191,11 +206,7 @@ Task<SqlStatus> Statistics::ReadIndex(TablePtr table, const IndexDescriptor* ind
   while (rest.has_value()) {
     CO_RETURN_IF_ERROR(go_on());
     const int64_t began = db_.Now().wall_us();
-    // A transaction a page: nothing depends on that they are of one moment.
-    const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "statistics", .read_only = true});
-    kv::Span span = *rest;
-    const auto page = co_await txn->Scan(std::move(span), kv::ScanOptions());
-    co_await txn->Rollback();
+    const auto page = co_await ReadPageForStats(&db_, within, *rest);
     if (!page.has_value()) co_return FromKvError(page.error());
     for (size_t i = 0; i < page->rows.rows.size(); ++i) {
       out->AddEntry(index->id, page->rows.key(i));
@@ -217,12 +228,8 @@ Task<SqlStatus> Statistics::ReadIndex(TablePtr table, const IndexDescriptor* ind
   co_return SqlStatus();
 }
 
-Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_on,
-                                 int64_t rest_factor) {
-  {
-    absl::MutexLock lock(&mu_);
-    known_[table->id].changes = 0;
-  }
+Task<SqlResult<TableStats>> Statistics::Measure(TablePtr table, std::function<SqlStatus()> go_on,
+                                                kv::Txn* within, int64_t rest_factor) {
   StatsBuilder builder(table);
   MemoryShare memory(memory_);
   const std::function<SqlStatus()> check = [&]() -> SqlStatus {
@@ -231,12 +238,29 @@ Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_o
   };
   for (const IndexDescriptor& index : table->indexes) {
     if (index.state != ElementState::kPublic || index.inverted) continue;
-    SqlStatus read = co_await ReadIndex(table, &index, &builder, check, rest_factor);
+    SqlStatus read = co_await ReadIndex(table, &index, &builder, check, within, rest_factor);
     CO_RETURN_IF_ERROR(read);
   }
+  co_return builder.Finish();
+}
+
+Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_on,
+                                 int64_t rest_factor) {
+  {
+    absl::MutexLock lock(&mu_);
+    known_[table->id].changes = 0;
+  }
+  CO_ASSIGN_OR_RETURN(TableStats stats,
+                      co_await Measure(table, std::move(go_on), nullptr, rest_factor));
   // In the background nothing locks the table, and its values must not stay behind after a move.
-  if (rest_factor > 0 && co_await HasLeftTablespace(&db_, table)) co_return SqlStatus();
-  TableStats stats = builder.Finish();
+  if (rest_factor > 0) {
+    const std::optional<kv::TablespaceId> now = co_await CommittedTablespace(&db_, table->id);
+    if (now.has_value() && *now != table->tablespace) co_return SqlStatus();
+  }
+  co_return co_await Store(std::move(table), std::move(stats));
+}
+
+Task<SqlStatus> Statistics::Store(TablePtr table, TableStats stats) {
   const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "statistics"});
   txn->Put(TableStatsKey(table->key_id()), EncodeTableStats(stats));
   txn->Put(ValueStatsKey(table->key_id()), EncodeValueStats(stats));
@@ -248,6 +272,26 @@ Task<SqlStatus> Statistics::Read(TablePtr table, std::function<SqlStatus()> go_o
 
 Task<SqlStatus> Statistics::Gather(TablePtr table, std::function<SqlStatus()> go_on) {
   return Read(std::move(table), std::move(go_on), /*rest_factor=*/0);
+}
+
+Task<void> Statistics::Publish(TablePtr table, StatsPtr stats, int64_t changes) {
+  // The transaction may have gone on to drop or move the table.
+  const std::optional<kv::TablespaceId> now = co_await CommittedTablespace(&db_, table->id);
+  if (now != table->tablespace) co_return;
+  const SqlStatus stored = co_await Store(table, *stats);
+  if (!stored.has_value()) {
+    LOG_INFO("sql: no new statistics table={} error={}", table->name, stored.error().message);
+    co_return;
+  }
+  absl::MutexLock lock(&mu_);
+  int64_t& unseen = known_[table->id].changes;
+  unseen = std::max<int64_t>(unseen - changes, 0);
+}
+
+int64_t Statistics::ChangesOf(DescriptorId table) const {
+  absl::MutexLock lock(&mu_);
+  const auto known = known_.find(table);
+  return known == known_.end() ? 0 : known->second.changes;
 }
 
 std::map<uint32_t, TableActivity> Statistics::Activity() const {

@@ -48,6 +48,15 @@ class Statistics {
   // Reads the whole table. `go_on` is asked between pages, and ends it where it fails. 53200 where
   // the node has no memory for a sample.
   Task<SqlStatus> Gather(TablePtr table, std::function<SqlStatus()> go_on);
+  // Reads the table likewise, but keeps nothing. If `within` is not null, the rows include its
+  // writes, and its commit does not depend on them.
+  Task<SqlResult<TableStats>> Measure(TablePtr table, std::function<SqlStatus()> go_on,
+                                      kv::Txn* within, int64_t rest_factor = 0);
+  // Keeps what Measure has returned, once its transaction has committed. `changes`: ChangesOf
+  // before Measure. A failure is logged.
+  Task<void> Publish(TablePtr table, StatsPtr stats, int64_t changes) ABSL_LOCKS_EXCLUDED(mu_);
+  // The rows that have changed through this node since the table was last read.
+  int64_t ChangesOf(DescriptorId table) const ABSL_LOCKS_EXCLUDED(mu_);
   // A statement has changed so many rows. Once they are many for the table, it is read anew in the
   // background: one at a time, for a small part of the node's time.
   enum class Change : uint8_t { kInsert, kUpdate, kDelete };
@@ -79,8 +88,9 @@ class Statistics {
   Known& EntryOf(DescriptorId table) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
   Task<void> ForgetDropped();
   Task<SqlStatus> ReadIndex(TablePtr table, const IndexDescriptor* index, class StatsBuilder* out,
-                            std::function<SqlStatus()> go_on, int64_t rest_factor);
+                            std::function<SqlStatus()> go_on, kv::Txn* within, int64_t rest_factor);
   Task<SqlStatus> Read(TablePtr table, std::function<SqlStatus()> go_on, int64_t rest_factor);
+  Task<SqlStatus> Store(TablePtr table, TableStats stats);
   void Keep(DescriptorId table, TableStats stats) ABSL_LOCKS_EXCLUDED(mu_);
 
   kv::Db& db_;

@@ -287,6 +287,17 @@ void TemporaryStore::Rollback() {
   rows_->RollBackTo(0);
 }
 
+StatsPtr TemporaryStore::StatsOf(DescriptorId table) const {
+  const auto found = stats_.find(table);
+  return found == stats_.end() ? nullptr : found->second;
+}
+
+void TemporaryStore::KeepStats(DescriptorId table, StatsPtr stats) {
+  std::erase_if(
+      stats_, [this](const auto& one) { return !entries_.contains(keys::Descriptor(one.first)); });
+  stats_[table] = std::move(stats);
+}
+
 void TemporaryStore::DropRows(DescriptorId table) {
   const kv::Span span = keys::TableSpan(keys::InDefaultTablespace(table));
   rows_->DropIndexes([&](const kv::Key& prefix) { return span.Contains(prefix); });

@@ -20,6 +20,7 @@
 
 #include "base/memory_pool.h"
 #include "kv/api/txn.h"
+#include "sql/catalog/rows/table_stats.h"
 #include "sql/catalog/temporary.h"
 #include "sql/types/spill/row_buffer.h"
 
@@ -52,6 +53,10 @@ class TemporaryStore {
     const auto found = on_commit_.find(table);
     return found == on_commit_.end() ? OnCommit::kKeep : found->second;
   }
+
+  // What a committed ANALYZE has found in a table; null: there was none.
+  StatsPtr StatsOf(DescriptorId table) const;
+  void KeepStats(DescriptorId table, StatsPtr stats);
 
   // The transaction, with what is here among its keys. Outlives it.
   std::unique_ptr<kv::Txn> Wrap(std::unique_ptr<kv::Txn> txn);
@@ -115,6 +120,7 @@ class TemporaryStore {
   std::vector<Change> undo_;
   std::vector<Savepoint> savepoints_;
   std::map<DescriptorId, OnCommit> on_commit_;
+  std::map<DescriptorId, StatsPtr> stats_;
   kv::Key schema_entry_;
   DescriptorId next_id_ = kFirstTemporaryId;
   uint64_t version_ = 0;

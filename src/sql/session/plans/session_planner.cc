@@ -101,6 +101,11 @@ bool MayBeShared(const PlannedStatement& plan) {
   return plan.cacheable && std::ranges::none_of(plan.dependencies, IsTemporary, &Dependency::id);
 }
 
+// Whether its plans rest on definitions or statistics that no other transaction has.
+bool PlansApart(Transaction* txn) {
+  return (txn->has_kv() && txn->changes().changed) || !txn->undoable().statistics().all().empty();
+}
+
 }  // namespace
 
 bool SessionPlanner::HasPlan(const PreparedStatement& statement) {
@@ -232,6 +237,8 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   std::set<TableKeyId> unseen;
   bool waits = true;
   options.stats = [&](TableKeyId table) {
+    if (StatsPtr own = txn_.undoable().statistics().Find(table.id)) return own;
+    if (IsTemporary(table.id)) return state_.temporary().StatsOf(table.id);
     return services_.statistics->Find(table, waits ? &unseen : nullptr);
   };
   EvalContext known = state_.NewEval(&settings);
@@ -363,9 +370,8 @@ const std::string& SessionPlanner::CacheScope() {
 }
 
 std::optional<std::string> SessionPlanner::CacheKeyPrefix() {
-  // What the transaction has changed in the catalog is its own.
-  const bool own_catalog = txn_.is_historical() || (txn_.has_kv() && txn_.changes().changed);
-  if (services_.plan_cache == nullptr || own_catalog) return std::nullopt;
+  if (services_.plan_cache == nullptr || txn_.is_historical() || PlansApart(&txn_))
+    return std::nullopt;
   // Temporary relations hide others. Sessions in which they hide the same share the other plans.
   const std::optional<std::string> names = state_.temporary().NamesAsKey();
   if (!names.has_value()) return std::nullopt;
@@ -417,8 +423,7 @@ PreparedPtr SessionPlanner::FindCached(std::shared_ptr<const std::string> source
 }
 
 void SessionPlanner::KeepCached(const PreparedStatement& statement) {
-  // Over the transaction's own changes of the catalog it is another.
-  if (txn_.has_kv() && txn_.changes().changed) return;
+  if (PlansApart(&txn_)) return;
   // A retry may have undone the creation of a temporary table since the key was made.
   if (state_.temporary().is_open()) {
     const std::optional<std::string> prefix = CacheKeyPrefix();

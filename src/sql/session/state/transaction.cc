@@ -12,6 +12,7 @@
 #include "sql/services/dropped_rows.h"
 #include "sql/services/interrupt/await_apart.h"
 #include "sql/services/plan_cache.h"
+#include "sql/services/statistics.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -52,6 +53,19 @@ void ForgetChanged(const std::set<kv::Key>& keys, const SessionServices& service
 // A cached descriptor was stale, and so are the plans that were made from it.
 void ForgetIfOld(kv::ErrorKind kind, const SessionServices& services, Settings* settings) {
   if (IsOldCatalog(kind)) ForgetCatalog(services, settings);
+}
+
+// A write of the statistics in the transaction itself could conflict with another ANALYZE.
+Task<void> ShareStatistics(OwnStatistics gathered, const SessionServices* services,
+                           TemporaryStore* temporary) {
+  for (const auto& [id, one] : gathered.all()) {
+    if (IsTemporary(id)) {
+      temporary->KeepStats(id, one.stats);
+      continue;
+    }
+    Task<void> publish = services->statistics->Publish(one.table, one.stats, one.changes);
+    if (!co_await AwaitApart(services->scope, std::move(publish))) co_return;
+  }
 }
 
 // With names in place of keys; roles that may not read everything are told no values of them.
@@ -335,7 +349,10 @@ Task<SqlStatus> Transaction::Commit() {
                               services_->cluster_view->EndSessionsIn(changes_.left_database));
     }
     const bool announces = changes_.changed_builtin_privileges;
+    OwnStatistics gathered = undoable_.statistics();
     End();
+    if (!gathered.all().empty())
+      co_await ShareStatistics(std::move(gathered), services_, parts_.temporary);
     if (announces) co_await services_->cluster_view->AnnounceBuiltinPrivileges(*committed);
     co_await parts_.hooks->AfterEnd(/*committed=*/true);
     co_return SqlStatus();

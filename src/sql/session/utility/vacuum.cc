@@ -1,8 +1,10 @@
 // ANALYZE reads tables for the planner's statistics. VACUUM and CHECKPOINT are accepted, since
 // versions are collected without them; the tables that they name must exist.
 #include <algorithm>
+#include <memory>
 #include <span>
 
+#include "kv/api/keys.h"
 #include "sql/binder/change/partitions.h"
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/catalog_view.h"
@@ -56,8 +58,7 @@ Task<SqlResult<std::vector<TablePtr>>> TablesOf(const ast::VacuumStatement* vacu
   if (vacuum->tables.empty() && Analyzes(*vacuum)) {
     CO_ASSIGN_OR_RETURN(const auto loaded, co_await catalog->Load());
     for (const TablePtr& table : loaded->snapshot->tables) {
-      const bool kept = table->database_id == database && !IsTemporary(table->id);
-      if (kept) tables.push_back(table);
+      if (table->database_id == database) tables.push_back(table);
     }
   }
   for (const ast::VacuumStatement::Table& table : vacuum->tables) {
@@ -74,7 +75,7 @@ Task<SqlResult<std::vector<TablePtr>>> TablesOf(const ast::VacuumStatement* vacu
       if (found->FindColumn(column) != nullptr) continue;
       co_return errors::UndefinedColumnOfRelation(column, found->name);
     }
-    if (found->is_virtual || IsTemporary(found->id)) continue;
+    if (found->is_virtual) continue;
     if (found->tree == nullptr) {
       tables.push_back(std::move(found));
       continue;
@@ -82,6 +83,29 @@ Task<SqlResult<std::vector<TablePtr>>> TablesOf(const ast::VacuumStatement* vacu
     for (const PartitionTree::Leaf& leaf : found->tree->leaves()) tables.push_back(leaf.table);
   }
   co_return tables;
+}
+
+// Whether only the transaction itself can see the table as it is now.
+bool HasChangedTable(const kv::Txn& txn, const TableDescriptor& table) {
+  const kv::Key descriptor = kv::keys::Descriptor(table.id);
+  return txn.HasBufferedWriteIn({descriptor, descriptor + '\0'}) ||
+         txn.HasBufferedWriteIn(kv::keys::TableSpan(table.key_id()));
+}
+
+Task<SqlStatus> AnalyzeTable(TablePtr table, SessionState* state) {
+  Statistics& statistics = *state->services().statistics;
+  std::function<SqlStatus()> go_on = [state] { return state->CheckGoOn(); };
+  kv::Txn* const txn = state->txn().BeginKvIfNeeded();
+  if (!IsTemporary(table->id) && !HasChangedTable(*txn, *table)) {
+    co_return co_await statistics.Gather(table, std::move(go_on));
+  }
+  state->txn().UseView();
+  const int64_t changes = statistics.ChangesOf(table->id);
+  CO_ASSIGN_OR_RETURN(TableStats stats, co_await statistics.Measure(table, std::move(go_on), txn));
+  state->txn().undoable().statistics().Keep(
+      std::move(table), std::make_shared<const TableStats>(std::move(stats)), changes);
+  state->settings().ForgetPlans();
+  co_return SqlStatus();
 }
 
 }  // namespace
@@ -104,14 +128,8 @@ Task<SqlStatus> RunVacuum(const ast::VacuumStatement* vacuum, const StatementCal
                                   (vacuum->vacuum ? "vacuum" : "analyze") + " it"));
     return true;
   });
-  // Tables are read beside the transaction, which sees what it has made itself: nobody else does.
-  if (Analyzes(*vacuum) && !state->txn().changes().changed) {
-    for (const TablePtr& table : tables) {
-      std::function<SqlStatus()> go_on = [state] { return state->CheckGoOn(); };
-      SqlStatus gathered = co_await state->services().statistics->Gather(table, std::move(go_on));
-      CO_RETURN_IF_ERROR(gathered);
-    }
-  }
+  if (!Analyzes(*vacuum)) co_return SqlStatus();
+  for (const TablePtr& table : tables) CO_RETURN_IF_ERROR(co_await AnalyzeTable(table, state));
   co_return SqlStatus();
 }
 

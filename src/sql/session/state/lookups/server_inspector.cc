@@ -107,6 +107,9 @@ Task<SqlResult<ServerView>> AskNodes(SessionState* state, ServerTopics topics) {
   ServerView view = std::move(answers.view);
   if (sizes) {
     SumSizes(*catalog->snapshot, &view);
+    for (const auto& [id, own] : state->txn().undoable().statistics().all()) {
+      view.tables[id].rows = own.stats->rows;
+    }
     HideTablespaceSizes(*catalog->snapshot, state->settings().user().id, state->database().id,
                         &view);
   }

@@ -12,12 +12,14 @@ UndoableState::Checkpoint UndoableState::Mark() {
           .deferred = deferred_.mark(),
           .hooks = parts_.hooks->Mark(),
           .row_moves = writers_.moves().Mark(),
+          .statistics = statistics_.Mark(),
           .large_objects = {.by_descriptor = {}, .opened = large_objects_.opened}};
 }
 
 bool UndoableState::HasChangedSince(const Checkpoint& checkpoint) const {
   return settings_.HasChangedSince(checkpoint.settings) ||
-         deferred_.HasChangedSince(checkpoint.deferred) || parts_.hooks->Mark() != checkpoint.hooks;
+         deferred_.HasChangedSince(checkpoint.deferred) ||
+         parts_.hooks->Mark() != checkpoint.hooks || statistics_.Mark() != checkpoint.statistics;
 }
 
 void UndoableState::RollbackTo(const Checkpoint& checkpoint) {
@@ -26,6 +28,7 @@ void UndoableState::RollbackTo(const Checkpoint& checkpoint) {
   deferred_.CutBack(checkpoint.deferred);
   parts_.hooks->RollbackTo(checkpoint.hooks);
   writers_.moves().CutBack(checkpoint.row_moves);
+  if (statistics_.CutBack(checkpoint.statistics)) settings_.ForgetPlans();
 }
 
 void UndoableState::Release(const Checkpoint& checkpoint) {
@@ -84,6 +87,7 @@ void UndoableState::EndKvTransaction() {
 
 void UndoableState::EndTransaction() {
   deferred_.Clear();
+  if (statistics_.CutBack(0)) settings_.ForgetPlans();
   restart_ = {};
 }
 

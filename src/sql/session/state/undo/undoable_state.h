@@ -10,6 +10,7 @@
 #include "sql/session/state/deferred_checks.h"
 #include "sql/session/state/undo/lasting_effects.h"
 #include "sql/session/state/undo/open_large_objects.h"
+#include "sql/session/state/undo/own_statistics.h"
 #include "sql/session/state/undo/transaction_parts.h"
 #include "sql/settings/settings.h"
 #include "sql/types/seeded_random.h"
@@ -26,6 +27,7 @@ class UndoableState {
     DeferredChecks::Mark deferred;
     CommitHooks::Marks hooks = {};
     uint64_t row_moves = 0;
+    uint64_t statistics = 0;
     OpenLargeObjects large_objects = {};
     // Only a retry goes back to these.
     size_t sequences = 0;
@@ -42,6 +44,7 @@ class UndoableState {
   DeferredChecks& deferred() { return deferred_; }
   OpenWriters& writers() { return writers_; }
   OpenLargeObjects& large_objects() { return large_objects_; }
+  OwnStatistics& statistics() { return statistics_; }
   // Empty before the session's first setseed().
   std::optional<SeededRandom>& seeded() { return seeded_; }
   LastingEffects& effects() { return effects_; }
@@ -77,6 +80,7 @@ class UndoableState {
   DeferredChecks deferred_;
   OpenWriters writers_;
   OpenLargeObjects large_objects_;
+  OwnStatistics statistics_;
   LastingEffects effects_;
   std::optional<SeededRandom> seeded_;
   Checkpoint restart_;

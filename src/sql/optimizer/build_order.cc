@@ -77,6 +77,10 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   below.nearest_rows = below.rows;
   BuiltNode input = BuildNode(*node.inputs[0], below);
   const double rows = below.rows == 0 ? input.node->rows : std::min(input.node->rows, below.rows);
+  if (input.node->rows > 1) {
+    values_.MissParametersOf(node.limit);
+    values_.MissParametersOf(node.offset);
+  }
   std::vector<Type> types = input.node->types;
   PhysicalPtr out;
   if (!sorts || (!below.order.empty() && below.IsMetBy(input.ordered))) {

@@ -219,6 +219,7 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
     if (!consumed) rest.push_back(filter);
   }
   out->filter = ResolveConjuncts(rest, node.columns);
+  if (!one_row) values_.MissParametersOf(out->filter);
   out->index_condition =
       ResolveConjuncts(search.has_value() ? search->conditions : choice.consumed, node.columns);
   out->lock = node.lock;

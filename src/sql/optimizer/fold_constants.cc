@@ -61,6 +61,28 @@ ExprPtr SimplifyJunction(const ExprPtr& e) {
   return conjunction ? MakeAnd(std::move(kept)) : MakeOr(std::move(kept));
 }
 
+// Returns `part` to stand for `whole`; null if that would change the type.
+ExprPtr InPlaceOf(const Expr& whole, const ExprPtr& part) {
+  return part->type == whole.type ? part : nullptr;
+}
+
+// A CASE without an operand whose first conditions are constants; null if they decide nothing.
+ExprPtr DecideCase(const Expr& e) {
+  for (size_t i = 0; i + 1 < e.args.size(); i += 2) {
+    if (!IsConstant(*e.args[i])) return nullptr;
+    if (IsTrueConstant(*e.args[i])) return InPlaceOf(e, e.args[i + 1]);
+  }
+  return InPlaceOf(e, e.args.back());
+}
+
+// The same for COALESCE.
+ExprPtr DecideCoalesce(const Expr& e) {
+  size_t first = 0;
+  while (first + 1 < e.args.size() && IsNullConstant(*e.args[first])) ++first;
+  const bool decides = first + 1 == e.args.size() || IsConstant(*e.args[first]);
+  return decides ? InPlaceOf(e, e.args[first]) : nullptr;
+}
+
 // Values that became longer than what they are computed from stay in the plan without account: a
 // few of them may.
 constexpr int64_t kGrowthMax = 4 << 10;
@@ -91,7 +113,11 @@ ExprPtr Fold(const ExprPtr& e, int64_t* growth) {
   if (e->kind == ExprKind::kCase && e->flag && IsConstant(*e->args[0])) {
     return Rewrite(WithConstantOperand(*e, e->args[0]), again);
   }
-  if (!AllConstant(*e) || VolatilityOf(*e) != Volatility::kImmutable) return nullptr;
+  if (!AllConstant(*e)) {
+    if (e->kind == ExprKind::kCase && !e->flag && !e->negated) return DecideCase(*e);
+    return e->kind == ExprKind::kCoalesce ? DecideCoalesce(*e) : nullptr;
+  }
+  if (VolatilityOf(*e) != Volatility::kImmutable) return nullptr;
   const bool set = e->kind == ExprKind::kFunction && e->function->set_kernel != nullptr;
   if (set || e->kind == ExprKind::kRow || MayGrow(e) || PrintsFloatBySetting(*e)) return nullptr;
   EvalContext context;

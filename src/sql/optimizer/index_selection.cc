@@ -296,12 +296,9 @@ class IndexChooser {
 
   // With the values of parameters an index might be of use.
   void MissParameters() const {
-    const auto has = [](const ExprPtr& condition) {
-      return AnyNode(*condition, [](const Expr& e) { return e.kind == ExprKind::kParameter; });
-    };
-    if (request_.values != nullptr && std::ranges::any_of(request_.conditions, has)) {
-      request_.values->Miss();
-    }
+    if (request_.values == nullptr) return;
+    for (const ExprPtr& condition : request_.conditions)
+      request_.values->MissParametersOf(condition);
   }
 
   void AddChoice(const IndexDescriptor& index, Ranges ranges, double part) {

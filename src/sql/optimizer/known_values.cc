@@ -27,12 +27,14 @@ bool IsSimple(const Expr& e) {
 
 }  // namespace
 
+void KnownValues::MissParametersOf(const ExprPtr& e) {
+  if (e != nullptr && HasParameter(*e)) Miss();
+}
+
 std::optional<std::string> KnownValues::KeyOf(const Expr& e, Type column) {
   if (!SameKeys(e.type.id, column.id) || !IsSimple(e)) return std::nullopt;
-  const bool has_parameter =
-      AnyNode(e, [](const Expr& node) { return node.kind == ExprKind::kParameter; });
   const bool has_values = context_ != nullptr && !context_->parameters.empty();
-  if (has_parameter && !has_values) {
+  if (!has_values && HasParameter(e)) {
     Miss();
     return std::nullopt;
   }

@@ -1,5 +1,5 @@
 // KnownValues: what parameters and the like are worth at the moment of planning. Estimates alone
-// rest on that: the plan is right for all values, and was chosen for these.
+// rest on that.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,10 @@
 #include "sql/types/type.h"
 
 namespace steno::sql {
+
+inline bool HasParameter(const Expr& e) {
+  return AnyNode(e, [](const Expr& node) { return node.kind == ExprKind::kParameter; });
+}
 
 class KnownValues {
  public:
@@ -22,6 +26,8 @@ class KnownValues {
   // Whether the value of a parameter was missing: with it, another plan may be better.
   bool missed() const { return missed_; }
   void Miss() { missed_ = true; }
+  // Calls Miss if the expression, which may be null, has a parameter.
+  void MissParametersOf(const ExprPtr& e);
 
  private:
   EvalContext* const context_;

@@ -101,6 +101,7 @@ class OptimizerRunner final : public datadriven::Runner {
     if (!planned.has_value()) return DescribeError(planned.error(), command.input);
     ExplainOptions shown;
     shown.costs = command.Flag("costs");
+    shown.shows_values = true;
     std::string out;
     for (const std::string& line : Explain(**planned, shown)) out += line + "\n";
     return out;

@@ -274,6 +274,7 @@ BuiltNode PhysicalBuilder::BuildFilter(const LogicalFilter& node, const Demand& 
   BuiltNode input = BuildNode(*node.inputs[0], below);
   auto out = std::make_unique<FilterNode>();
   out->predicate = Resolve(node.predicate, input.layout);
+  if (input.node->rows > 1) values_.MissParametersOf(node.predicate);
   out->types = input.node->types;
   out->rows = std::max(input.node->rows * kOtherPart, 1.0);
   out->inputs.push_back(std::move(input.node));

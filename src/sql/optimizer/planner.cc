@@ -72,6 +72,8 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
   // Before the rules, which may prove that a scan is empty and remove it.
   const SideEffects effects = SideEffectsOf(logical);
   const size_t written_ctes = logical.ctes.size();
+  const bool has_values = options.values != nullptr && !options.values->parameters.empty() &&
+                          FoldParameters(&logical, options.values->parameters);
   RETURN_IF_ERROR(Optimize(&logical, disabled));
   // A deferred init plan may start after the statement's first writes and their cascades.
   const bool reads_late = logical.ctes.size() > written_ctes && !logical.read_only;
@@ -90,6 +92,8 @@ SqlResult<PlanPtr> Finish(LogicalStatement logical, const PlanOptions& options, 
                             std::to_string(builder.lost_column()));
   }
   if (options.checks_access) planned->bound_for = view->scope().user;
+  planned->has_values = has_values;
+  if (has_values) planned->cacheable = false;
   planned->dependencies = view->dependencies();
   planned->name_guards = view->name_guards();
   planned->trusts_public = view->has_asked_about_public();

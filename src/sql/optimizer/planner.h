@@ -36,8 +36,8 @@ struct PlanOptions {
   VariableNames* variables = nullptr;
   // What is known of the tables' rows; may be empty.
   StatsSource stats;
-  // Has the values of $1, $2, ... that the plan should be good for, or none; null: only constants
-  // are looked at. It is right for all values.
+  // Has the values of $1, $2, ... or none; null: only constants are looked at. With values, the
+  // plan is right for these alone.
   EvalContext* values = nullptr;
   // Set where the plan might be another one for values that were not there.
   bool* misses_values = nullptr;

@@ -52,6 +52,9 @@ void PruneColumns(LogicalStatement* statement);
 void FuseTopN(LogicalStatement* statement);
 void PushDownLimit(LogicalStatement* statement);
 
+// Comes before the rules, in a custom plan. Returns whether it has replaced a parameter.
+bool FoldParameters(LogicalStatement* statement, std::span<const Datum> values);
+
 std::span<const Rule> AllRules();
 // All but the disabled ones. After each the statement is verified: no node uses a column that its
 // inputs, or the queries around it, do not make. XX000 otherwise: a wrong rewrite costs the

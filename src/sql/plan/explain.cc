@@ -199,8 +199,11 @@ class JsonPrinter {
 
 }  // namespace
 
-std::vector<std::string> Explain(const PlannedStatement& statement, const ExplainOptions& options) {
-  const ExplainNode root = MakeExplainTree(statement, options.actuals);
+std::vector<std::string> Explain(const PlannedStatement& statement, const ExplainOptions& asked) {
+  const bool hides_constants = statement.has_values && !asked.shows_values;
+  ExplainOptions options = asked;
+  options.costs = asked.costs && !hides_constants;
+  const ExplainNode root = MakeExplainTree(statement, options.actuals, hides_constants);
   switch (options.format) {
     case ExplainOptions::Format::kJson:
       return {JsonPrinter(options).Run(root)};

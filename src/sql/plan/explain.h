@@ -13,6 +13,9 @@ namespace steno::sql {
 struct ExplainOptions {
   bool costs = true;
   bool timing = true;  // of actual rows
+  // A custom plan has its parameters' values as constants. Unless this is set, such a plan is
+  // printed without any constant, and without estimates, which repeat the value of a LIMIT.
+  bool shows_values = false;
   // Text is one string a line, all else a single one.
   enum class Format { kText, kJson, kYaml, kXml };
   Format format = Format::kText;
@@ -28,6 +31,6 @@ struct ExplainOptions {
   int64_t locking_ns = -1;
 };
 
-std::vector<std::string> Explain(const PlannedStatement& statement, const ExplainOptions& options);
+std::vector<std::string> Explain(const PlannedStatement& statement, const ExplainOptions& asked);
 
 }  // namespace steno::sql

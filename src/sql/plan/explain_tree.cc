@@ -1,6 +1,7 @@
 #include "sql/plan/explain_tree.h"
 
 #include <algorithm>
+#include <memory>
 #include <set>
 #include <string_view>
 
@@ -79,16 +80,30 @@ int CountScans(const PhysicalNode& node) {
   return count;
 }
 
-// What the columns of nodes are called.
+// What the columns of nodes are called, and how expressions read.
 class ColumnNames {
  public:
-  explicit ColumnNames(const PlannedStatement& statement) {
+  ColumnNames(const PlannedStatement& statement, bool hides_constants)
+      : hides_constants_(hides_constants) {
     int scans = CountScans(*statement.root);
     for (const InitPlan& init : statement.init_plans) scans += CountScans(*init.plan);
     for (const CtePlan& cte : statement.ctes) {
       if (cte.plan != nullptr) scans += CountScans(*cte.plan);
     }
     qualify_ = scans > 1;
+  }
+
+  std::string TextOf(const ExprPtr& e) const {
+    if (!hides_constants_) return ToPgText(*e);
+    // Folding has mixed literals and parameters, so all of them go.
+    return ToPgText(*Rewrite(e, [](const ExprPtr& part) -> ExprPtr {
+      if (!IsConstant(*part)) return nullptr;
+      auto hidden = std::make_shared<Expr>();
+      hidden->kind = ExprKind::kColumn;
+      hidden->type = part->type;
+      hidden->name = "?";
+      return hidden;
+    }));
   }
 
   std::string Of(const PhysicalNode& node, int slot) const {
@@ -109,8 +124,8 @@ class ColumnNames {
         return Named(scan.alias, scan.labels[at]);
       }
       case PhysicalKind::kProject: {
-        const Expr& e = *As<ProjectNode>(node).exprs[at];
-        return e.kind == ExprKind::kColumn ? Of(*node.inputs[0], e.index) : ToPgText(e);
+        const ExprPtr& e = As<ProjectNode>(node).exprs[at];
+        return e->kind == ExprKind::kColumn ? Of(*node.inputs[0], e->index) : TextOf(e);
       }
       case PhysicalKind::kAggregate: {
         const auto& aggregate = As<AggregateNode>(node);
@@ -134,9 +149,9 @@ class ColumnNames {
     return (qualify_ ? QuoteIdentifier(alias) + "." : "") + QuoteIdentifier(column);
   }
 
-  static std::string OfCall(const AggregateCall& call) {
+  std::string OfCall(const AggregateCall& call) const {
     std::string text;
-    for (const ExprPtr& arg : call.args) text += (text.empty() ? "" : ", ") + ToPgText(*arg);
+    for (const ExprPtr& arg : call.args) text += (text.empty() ? "" : ", ") + TextOf(arg);
     if (call.args.empty()) text = "*";
     return fmt::format("{}({}{})", call.aggregate->name, call.distinct ? "DISTINCT " : "", text);
   }
@@ -155,13 +170,14 @@ class ColumnNames {
     return fmt::format("column{}", at + 1);
   }
 
+  const bool hides_constants_;
   bool qualify_ = false;  // several tables
 };
 
 class TreeMaker {
  public:
-  TreeMaker(const PlannedStatement& statement, const PlanActuals* actuals)
-      : statement_(statement), names_(statement), actuals_(actuals) {}
+  TreeMaker(const PlannedStatement& statement, const PlanActuals* actuals, bool hides_constants)
+      : statement_(statement), names_(statement, hides_constants), actuals_(actuals) {}
 
   ExplainNode Run() {
     ExplainNode root = Make(*statement_.root);
@@ -244,7 +260,7 @@ class TreeMaker {
   ExplainNode MakeFilter(const FilterNode& node) {
     const PhysicalNode* below = node.inputs[0].get();
     while (below->kind == PhysicalKind::kProject) below = below->inputs[0].get();
-    const std::string text = ToPgText(*node.predicate);
+    const std::string text = names_.TextOf(node.predicate);
     ExplainNode out = Begin(node);
     switch (below->kind) {
       case PhysicalKind::kLimit:
@@ -368,8 +384,8 @@ class TreeMaker {
     out->fields.emplace_back("Join Type", NameOf(type));
   }
 
-  static void AddCondition(std::string_view label, const ExprPtr& e, ExplainNode* out) {
-    if (e != nullptr) out->details.push_back({std::string(label), {ToPgText(*e)}});
+  void AddCondition(std::string_view label, const ExprPtr& e, ExplainNode* out) const {
+    if (e != nullptr) out->details.push_back({std::string(label), {names_.TextOf(e)}});
   }
 
   void AddSlots(std::string_view label, const PhysicalNode& input, const std::vector<int>& slots,
@@ -408,7 +424,8 @@ class TreeMaker {
     std::string text;
     for (size_t i = 0; i < node.left_keys.size(); ++i) {
       if (i > 0) text += " AND ";
-      text += fmt::format("({} = {})", ToPgText(*node.left_keys[i]), ToPgText(*node.right_keys[i]));
+      text += fmt::format("({} = {})", names_.TextOf(node.left_keys[i]),
+                          names_.TextOf(node.right_keys[i]));
     }
     if (node.left_keys.size() > 1) text = "(" + text + ")";
     out->details.push_back({"Hash Cond", {std::move(text)}});
@@ -457,7 +474,7 @@ class TreeMaker {
     out->details.emplace_back("First Row For Each Key", std::move(columns));
   }
 
-  static void DescribeApply(const ApplyNode& node, ExplainNode* out) {
+  void DescribeApply(const ApplyNode& node, ExplainNode* out) const {
     switch (node.mode) {
       case ApplyNode::Mode::kInner:
       case ApplyNode::Mode::kLeft:
@@ -600,8 +617,9 @@ class TreeMaker {
 
 }  // namespace
 
-ExplainNode MakeExplainTree(const PlannedStatement& statement, const PlanActuals* actuals) {
-  return TreeMaker(statement, actuals).Run();
+ExplainNode MakeExplainTree(const PlannedStatement& statement, const PlanActuals* actuals,
+                            bool hides_constants) {
+  return TreeMaker(statement, actuals, hides_constants).Run();
 }
 
 }  // namespace steno::sql

@@ -30,6 +30,7 @@ struct ExplainNode {
   std::vector<ExplainNode> inputs;
 };
 
-ExplainNode MakeExplainTree(const PlannedStatement& statement, const PlanActuals* actuals);
+ExplainNode MakeExplainTree(const PlannedStatement& statement, const PlanActuals* actuals,
+                            bool hides_constants);
 
 }  // namespace steno::sql

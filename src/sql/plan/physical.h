@@ -609,6 +609,7 @@ struct PlannedStatement {
   uint16_t server_topics = 0;  // what nodes are asked before it runs (expr/server_view.h)
   // Folded in values that depend on the session or the moment of planning; must not be kept.
   bool cacheable = true;
+  bool has_values = false;  // of parameters, as constants
   NamedReads reads;
   std::vector<Dependency> dependencies;             // ordered by id
   std::shared_ptr<const PartitionPruning> pruning;  // null: each execution needs all of them

@@ -12,6 +12,8 @@ namespace steno::sql {
 struct ForValues {
   bool useful = false;  // the plan might be another one for them
   bool worth = false;   // it takes much longer than planning, as far as is known
+  // A scan of many rows tests each against a parameter, whose value might have chosen an index.
+  bool filters_many = false;
 
   bool wanted() const { return useful && worth; }
   // What is known before the first run.

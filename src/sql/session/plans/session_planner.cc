@@ -19,6 +19,7 @@
 #include "sql/session/retry/retry_policy.h"
 #include "sql/settings/tool_settings.h"
 #include "sql/types/errors.h"
+#include "sql/types/identical.h"
 
 namespace steno::sql {
 namespace {
@@ -291,8 +292,8 @@ Task<SqlResult<PlanPtr>> SessionPlanner::MakePlan(const PreparedStatement* state
   co_return plan;
 }
 
-Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(PreparedStatement* statement,
-                                                   const std::vector<Datum>* parameters) {
+Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(
+    PreparedStatement* statement, absl::FunctionRef<SqlResult<std::vector<Datum>>()> parameters) {
   if (HasPlan(*statement) && RestsOnOldFormat(statement->plan->name_guards)) {
     CO_ASSIGN_OR_RETURN(const bool current,
                         co_await catalog_.AreCurrent({}, statement->plan->name_guards));
@@ -309,13 +310,22 @@ Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(PreparedStatement* statement,
   }
   CO_RETURN_IF_ERROR(planned);
   // A statement of the plan cache gets its custom plan by running as it was written.
-  const bool is_custom =
-      statement->for_values.wanted() && !parameters->empty() && statement->shared == nullptr;
-  if (!is_custom) co_return statement->plan;
-  SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, parameters);
+  if (!statement->for_values.wanted() || statement->shared != nullptr) co_return statement->plan;
+  const SqlResult<std::vector<Datum>> values = parameters();
+  // The caller reads them too, and reports the error in its turn.
+  if (!values.has_value() || values->empty()) co_return statement->plan;
+  SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, &*values);
+  // Binding has begun to number the variables anew.
+  if (!plan.has_value() && statement->variables != nullptr) statement->plan = nullptr;
   CO_RETURN_IF_ERROR(plan);
+  // After a schema change, a name may no longer mean a variable, and so renumber the others.
+  const bool has_same_values =
+      statement->variables == nullptr ||
+      std::ranges::equal(*values, statement->variables->Values(),
+                         [](const Datum& a, const Datum& b) { return AreIdentical(a, b); });
   // Only the custom plan's schema versions are checked, but the generic one describes the rows.
-  if (!CheckSameColumns(ColumnsOf(**plan), ColumnsOf(*statement->plan)).has_value()) {
+  if (!has_same_values ||
+      !CheckSameColumns(ColumnsOf(**plan), ColumnsOf(*statement->plan)).has_value()) {
     statement->plan = nullptr;
     co_return co_await PlanToRun(statement, parameters);
   }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "sql/services/plan_cache.h"
 #include "sql/session/plans/portals.h"
 #include "sql/session/plans/prepared_statement.h"
@@ -40,9 +41,10 @@ class SessionPlanner {
   Task<SqlResult<PlanPtr>> MakePlan(const PreparedStatement* statement, bool tells,
                                     const std::vector<Datum>* values = nullptr,
                                     bool* misses_values = nullptr, bool checks_access = true);
-  // Returns the statement's generic plan, or a custom plan for `parameters`.
+  // Returns the statement's generic plan, or a custom plan. That is right only for the values that
+  // `parameters` returns once the statement has its generic plan.
   Task<SqlResult<PlanPtr>> PlanToRun(PreparedStatement* statement,
-                                     const std::vector<Datum>* parameters);
+                                     absl::FunctionRef<SqlResult<std::vector<Datum>>()> parameters);
   // Returns the values that EXECUTE gives to the parameters of the statement.
   Task<SqlResult<std::vector<Datum>>> ArgumentsOf(const ast::ExecuteStatement* execute,
                                                   PreparedPtr statement);

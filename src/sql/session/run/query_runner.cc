@@ -457,12 +457,12 @@ Task<Outcome> QueryRunner::RunWithRetries(const StatementCall* call) {
   PreparedStatement* const statement = call->statement.get();
   SessionTables::LargeChange large(&state_.tables(), statement);
   for (int retries = 0;; ++retries) {
-    CO_ASSIGN_OR_RETURN(const PlanPtr plan,
-                        co_await planner_.PlanToRun(statement, &call->parameters));
+    const auto values = [&] { return ParametersFor(*call, retries, state_.format()); };
+    CO_ASSIGN_OR_RETURN(const PlanPtr plan, co_await planner_.PlanToRun(statement, values));
     CO_RETURN_IF_ERROR(state_.routines().CheckWithinLimits(*plan));
     // Changes wait for the client's Execute.
     if (call->opens_only && ChangesRows(*plan)) co_return ExecuteOutcome::kSuspended;
-    CO_ASSIGN_OR_RETURN(auto parameters, ParametersFor(*call, retries, state_.format()));
+    CO_ASSIGN_OR_RETURN(auto parameters, values());
     if (ChangesRows(*plan) || plan->changes_large_objects)
       CO_RETURN_IF_ERROR(co_await portals_.FinishBefore(plan.get(), call->portal));
     SessionTxn* const kv = txn_.BeginKvIfNeeded();
@@ -555,7 +555,6 @@ Task<Outcome> QueryRunner::RunCached(const StatementCall* cached) {
   call.parameters = *std::move(literals);
   Outcome outcome = ExecuteOutcome::kComplete;
   if (statement->for_values.wanted()) {
-    // Literals prove more than values of parameters: that a partial index has all rows.
     outcome = co_await RunAsWritten(&call);
     const PlanPtr plan = call.statement->plan;
     if (plan != nullptr) statement->for_values.Compare(*plan, *statement->plan);

@@ -29,7 +29,7 @@ SqlResult<bool> IsOn(const ast::Option& option) {
 
 SqlResult<Request> ReadOptions(const std::vector<ast::Option>& given) {
   constexpr std::string_view kWithoutEffect[] = {"verbose", "settings", "buffers", "wal"};
-  Request out;
+  Request out{.options = {.shows_values = true}};
   std::string_view measured;  // an option that asks for a run
   for (const ast::Option& option : given) {
     if (option.name == "format") {

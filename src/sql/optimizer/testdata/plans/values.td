@@ -74,14 +74,14 @@ SELECT sum(total) FROM orders WHERE created > $1
 ----
 Aggregate
   ->  Seq Scan on orders
-        Filter: (created > $1)
+        Filter: (created > 1000)
 
 plan values=(99500)
 SELECT sum(total) FROM orders WHERE created > $1 + 10
 ----
 Aggregate
   ->  Index Scan using by_created on orders
-        Index Cond: (created > ($1 + 10))
+        Index Cond: (created > 99510)
 
 # Who sorts groups by something else needs all of them, whatever the limit.
 plan

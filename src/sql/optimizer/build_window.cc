@@ -37,11 +37,16 @@ BuiltNode PhysicalBuilder::BuildRecursiveUnion(const LogicalRecursiveUnion& node
   auto out = std::make_unique<RecursiveUnionNode>();
   out->all = node.all;
   out->work_table = node.work_table;
-  for (const LogicalPtr& input : node.inputs) {
-    BuiltNode built = Arrange(BuildNode(*input), input->columns);
-    out->rows += built.node->rows;
-    out->inputs.push_back(std::move(built.node));
-  }
+  // Nothing tells how a recursion grows. In a much larger round, lookup joins read the table.
+  constexpr double kGrowth = 10;
+  constexpr double kRounds = 10;
+  PhysicalPtr first = Arrange(BuildNode(*node.inputs[0]), node.inputs[0]->columns).node;
+  round_rows_[node.work_table] =
+      std::clamp(first->rows * kGrowth, 1.0, std::max(first->rows, kTableRows));
+  PhysicalPtr round = Arrange(BuildNode(*node.inputs[1]), node.inputs[1]->columns).node;
+  out->rows = first->rows + (round->rows * kRounds);
+  out->inputs.push_back(std::move(first));
+  out->inputs.push_back(std::move(round));
   out->types = TypesOf(node.columns);
   return {std::move(out), node.columns};
 }
@@ -52,7 +57,8 @@ BuiltNode PhysicalBuilder::BuildWorkTableScan(const LogicalWorkTableScan& node) 
   out->alias = node.alias;
   out->ordinals = node.ordinals;
   out->types = TypesOf(node.columns);
-  out->rows = node.rows > 0 ? node.rows : kTableRows;
+  const auto round = round_rows_.find(node.work_table);
+  out->rows = node.rows > 0 ? node.rows : round != round_rows_.end() ? round->second : kTableRows;
   return {std::move(out), node.columns};
 }
 

@@ -216,6 +216,7 @@ class PhysicalBuilder {
   PlannedStatement out_;
   std::vector<PartitionChoice> partition_scans_;
   Environment environment_;
+  std::map<int, double> round_rows_;  // of recursive unions, by their work tables
   mutable ColumnId lost_column_ = -1;
   bool qualify_ = false;  // several tables: EXPLAIN names columns with them
   bool in_union_ = false;

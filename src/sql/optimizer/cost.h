@@ -36,7 +36,7 @@ inline constexpr double kTableRows = 100'000;
 // There may be no memory for more rows than that. Operators that have to keep their order spill
 // slowly, so they are not chosen.
 inline constexpr double kKeptRowsMax = 1'000'000;
-// Rows of a function in FROM, or of a virtual table.
+// Rows of a set-returning function in FROM, or of a virtual table.
 inline constexpr double kFunctionRows = 1000;
 
 // Parts of the rows that conditions leave which no index knows of.

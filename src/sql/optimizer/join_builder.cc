@@ -24,6 +24,8 @@ bool GivesOneRow(const PhysicalNode& node) {
     }
     case PhysicalKind::kValues:
       return As<ValuesNode>(node).rows.size() <= 1;
+    case PhysicalKind::kFunctionScan:
+      return !ReturnsSet(As<FunctionScanNode>(node));
     case PhysicalKind::kAggregate:
       return As<AggregateNode>(node).group_slots.empty() && As<AggregateNode>(node).sets.empty();
     case PhysicalKind::kFilter:

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "sql/expr/function.h"
 #include "sql/optimizer/nearest_selection.h"
 #include "sql/types/evaluation_scope.h"
 
@@ -24,6 +25,12 @@ int SlotOf(const std::vector<ColumnId>& layout, ColumnId id) {
   const auto it = std::find(layout.begin(), layout.end(), id);
   CHECK(it != layout.end()) << "column " << id << " is not in the layout";
   return static_cast<int>(it - layout.begin());
+}
+
+bool ReturnsSet(const FunctionScanNode& node) {
+  return std::ranges::any_of(node.calls, [](const FunctionScanNode::Call& one) {
+    return IsAnyCall(*one.call) && one.call->function->set_kernel != nullptr;
+  });
 }
 
 Demand DemandOf(ApplyNode::Mode mode) {
@@ -230,7 +237,7 @@ BuiltNode PhysicalBuilder::BuildFunctionScan(const LogicalFunctionScan& node) {
   out->ordinality = node.ordinality;
   out->alias = node.alias;
   out->types = TypesOf(node.columns);
-  out->rows = kFunctionRows;
+  out->rows = ReturnsSet(*out) ? kFunctionRows : 1;
   return {std::move(out), node.columns};
 }
 

@@ -229,6 +229,9 @@ size_t KeysGiven(const std::vector<LogicalSortKey>& keys, const Demand& demand);
 // The position of `id`; CHECKs that it is there.
 int SlotOf(const std::vector<ColumnId>& layout, ColumnId id);
 
+// If not, the node gives exactly one row.
+bool ReturnsSet(const FunctionScanNode& node);
+
 // What a subquery of that kind needs of its rows.
 Demand DemandOf(ApplyNode::Mode mode);
 // The demand on an input that has only the columns `input`: without the order where it is by

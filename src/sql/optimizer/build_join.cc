@@ -211,7 +211,14 @@ BuiltNode PhysicalBuilder::Filtered(BuiltNode built, const ExprList& conditions)
 }
 
 BuiltNode PhysicalBuilder::BuildApply(const LogicalApply& node, const Demand& demand) {
-  BuiltNode left = BuildNode(*node.inputs[0], DemandOn(node.inputs[0]->columns, demand));
+  const Demand below = DemandOn(node.inputs[0]->columns, demand);
+  BuiltNode left = BuildNode(*node.inputs[0], below);
+  const bool ends_early = below.rows > 0 && below.IsMetBy(left.ordered);
+  const double runs = ends_early ? std::min(below.rows, left.node->rows) : left.node->rows;
+  return Applied(node, std::move(left), runs);
+}
+
+BuiltNode PhysicalBuilder::Applied(const LogicalApply& node, BuiltNode left, double runs) {
   auto out = std::make_unique<ApplyNode>();
   out->mode = node.mode;
   const Environment saved = environment_;
@@ -234,7 +241,7 @@ BuiltNode PhysicalBuilder::BuildApply(const LogicalApply& node, const Demand& de
   out->runs_once = out->bindings.empty() && (repeatable || !node.correlated);
   EstimateCost(left.node.get());
   EstimateCost(right.node.get());
-  AddWhole(node, left, right, out.get());
+  AddWhole(node, left, runs, right, out.get());
   const bool joins = node.mode == ApplyNode::Mode::kInner || node.mode == ApplyNode::Mode::kLeft;
   std::vector<ColumnId> layout = left.layout;
   if (joins) {

@@ -205,15 +205,15 @@ bool JoinWithKeys(const std::vector<KeyPair>& pairs, int work_table, double rows
 
 }  // namespace
 
-void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left,
+void PhysicalBuilder::AddWhole(const LogicalApply& apply, const BuiltNode& left, double rows,
                                const BuiltNode& right, ApplyNode* out) {
   // For fewer rows they are not worth their plans.
   constexpr double kRowsMin = 100;
   constexpr double kBatchedRowsMin = 4;
-  const double rows = left.node->rows;
   const bool scalar = apply.mode == ApplyNode::Mode::kScalar;
   const bool reads_catalog = ReadsCatalog(*apply.inputs[1]);
-  const bool many = rows >= kRowsMin || reads_catalog;
+  // A filter above may ask for more than `rows`.
+  const bool many = left.node->rows >= kRowsMin || reads_catalog;
   const bool may_batch =
       scalar && rows >= kBatchedRowsMin && !reads_catalog && !HasLimit(*apply.inputs[1]);
   const bool wanted = out->remember && (scalar || apply.mode == ApplyNode::Mode::kExists) &&

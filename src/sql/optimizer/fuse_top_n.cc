@@ -1,8 +1,11 @@
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sql/expr/aggregates/window_function.h"
 #include "sql/expr/function.h"
+#include "sql/optimizer/correlation.h"
+#include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
 #include "sql/plan/substitution.h"
 
@@ -63,7 +66,45 @@ void LimitRanking(const LogicalLimit& limit, const ColumnTable& columns) {
   node->inputs[0] = std::move(first);
 }
 
+// Returns the highest value of the column `number` that the filter passes, if constants bound it.
+std::optional<int64_t> HighestPassing(const LogicalFilter& filter, ColumnId number) {
+  ExprList conjuncts;
+  SplitConjuncts(filter.predicate, &conjuncts);
+  const IsValueFn is_constant = [](const Expr& e) { return IsConstant(e) && !e.value.is_null(); };
+  std::vector<Restriction> restrictions;
+  for (const ExprPtr& e : conjuncts) {
+    AppendRestrictions(e, number, TypeId::kInt8, is_constant, &restrictions);
+  }
+  for (const Restriction& r : restrictions) {
+    const bool bounds = r.kind == Restriction::Kind::kCompare &&
+                        r.comparison != Comparison::kGreater &&
+                        r.comparison != Comparison::kGreaterEqual;
+    if (bounds) return std::max<int64_t>(r.value->value.as_int(), 0);
+  }
+  return std::nullopt;
+}
+
+// row_number() <= 5 needs only the first five rows of the window's input.
+void LimitNumbering(LogicalFilter& filter) {
+  if (filter.inputs[0]->kind != LogicalKind::kWindow) return;
+  auto& window = As<LogicalWindow>(*filter.inputs[0]);
+  if (!OnlyRanks(window) || !IsRepeatable(window)) return;
+  const size_t passed = window.columns.size() - window.calls.size();
+  for (size_t i = 0; i < window.calls.size(); ++i) {
+    if (window.calls[i].function->name != "row_number") continue;
+    const std::optional<int64_t> rows = HighestPassing(filter, window.columns[passed + i]);
+    if (!rows.has_value()) continue;
+    auto first = std::make_unique<LogicalLimit>();
+    first->columns = window.inputs[0]->columns;
+    first->limit = MakeConstant(Type{TypeId::kInt8}, Datum::Int(*rows));
+    first->inputs.push_back(std::move(window.inputs[0]));
+    window.inputs[0] = std::move(first);
+    return;
+  }
+}
+
 void Fuse(LogicalNode& node, const ColumnTable& columns) {
+  if (node.kind == LogicalKind::kFilter) LimitNumbering(As<LogicalFilter>(node));
   for (LogicalPtr& input : node.inputs) Fuse(*input, columns);
   if (node.kind != LogicalKind::kLimit) return;
   auto& limit = As<LogicalLimit>(node);

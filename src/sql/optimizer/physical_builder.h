@@ -137,9 +137,11 @@ class PhysicalBuilder {
   // build_join.cc
   BuiltNode BuildJoin(const LogicalJoin& node, const Demand& demand);
   BuiltNode BuildApply(const LogicalApply& node, const Demand& demand);
+  // With the left input built already, of which `runs` rows will be read.
+  BuiltNode Applied(const LogicalApply& node, BuiltNode left, double runs);
   // build_whole.cc: gives the node the answers for all bound values at once, if possible.
-  void AddWhole(const LogicalApply& apply, const BuiltNode& left, const BuiltNode& right,
-                ApplyNode* out);
+  void AddWhole(const LogicalApply& apply, const BuiltNode& left, double rows,
+                const BuiltNode& right, ApplyNode* out);
   friend class JoinBuilder;  // join_builder.h
   // The conditions of one join.
   struct JoinParts {

@@ -16,7 +16,8 @@
 //   DeferInitPlans      uncorrelated subqueries with effects run when a row first needs them
 //   PruneColumns        columns that nobody needs are not read, nor computed below EXISTS; nor are
 //                       tables that an outer join adds for nobody
-//   FuseTopN            ORDER BY below LIMIT keeps only what the limit lets through
+//   FuseTopN            ORDER BY below LIMIT, or below a bound on row_number(), keeps only what
+//                       passes
 //   PushDownLimit       a scan learns how many rows will be wanted
 //
 // Choices of the physical builder have names too: SelectIndex, UnionScans, LookupJoin, HashJoin,

@@ -1,6 +1,6 @@
-// Append: the rows of the partitions that the values of this execution leave, one partition after
-// the other, or merged in the order that all of them have. The first reads of several partitions
-// share a round trip (kv::Txn::Expect).
+// Append: the rows of the branches of a union, or of the partitions that the values of this
+// execution leave: one input after the other, or merged in the order that all of them have. The
+// first reads of several inputs share a round trip (kv::Txn::Expect).
 #include <algorithm>
 #include <utility>
 
@@ -34,7 +34,10 @@ class AppendCursor : public Cursor {
       if (next_ == expected_end_) ExpectFromNext();
       inputs_[next_].cursor->Want(wanted_);
       CO_ASSIGN_OR_RETURN(const bool more, co_await inputs_[next_].cursor->Next(out));
-      if (more) co_return true;
+      if (more) {
+        SetTypes(node_.types, out);
+        co_return true;
+      }
       inputs_[next_].cursor.reset();
     }
     co_return false;
@@ -50,8 +53,8 @@ class AppendCursor : public Cursor {
 
  private:
   struct Input {
-    CursorPtr cursor;  // null: at its end
-    const TableDescriptor* table = nullptr;
+    CursorPtr cursor;                        // null: at its end
+    const TableDescriptor* table = nullptr;  // of a partition
     Batch batch = {};
     size_t row = 0;  // the first of `batch` that was not taken
   };
@@ -61,25 +64,33 @@ class AppendCursor : public Cursor {
   SqlStatus Open() {
     RETURN_IF_ERROR(AddInputs(node_));
     near_end_ = inputs_.size();
-    if (wanted_ > 0 && !merges()) PutNearFirst();
+    if (node_.table != nullptr && wanted_ > 0 && !merges()) PutNearFirst();
     return {};
   }
 
   // Sub-partitions become inputs of this cursor, so that all levels are read together.
   SqlStatus AddInputs(const AppendNode& node) {
-    ASSIGN_OR_RETURN(const std::vector<bool> wanted,
-                     SelectPartitions(*node.table, node.selector.get(), *context_->eval));
+    const bool has_partitions = node.table != nullptr;
+    std::vector<bool> wanted;
+    if (has_partitions) {
+      ASSIGN_OR_RETURN(wanted, SelectPartitions(*node.table, node.selector.get(), *context_->eval));
+    }
     for (size_t i = 0; i < node.inputs.size(); ++i) {
-      if (!wanted[node.partitions[i]]) continue;
+      if (has_partitions && !wanted[node.partitions[i]]) continue;
       const PhysicalNode& input = *node.inputs[i];
-      if (input.kind == PhysicalKind::kAppend) {
+      // A branch of a union may have an order of its own.
+      if (has_partitions && input.kind == PhysicalKind::kAppend) {
         const size_t begin = inputs_.size();
         RETURN_IF_ERROR(AddInputs(As<AppendNode>(input)));
         if (context_->actuals != nullptr) MeasureAs(input, begin);
         continue;
       }
-      inputs_.push_back({OpenNode(input, context_), &PartitionReadBy(input)});
-      if (top_.rows > 0) inputs_.back().cursor->WantTop(top_);
+      inputs_.push_back(
+          {OpenNode(input, context_), node_.table == nullptr ? nullptr : &PartitionReadBy(input)});
+      // A type's id includes the collation that the first rows are chosen by.
+      const bool sorts_alike =
+          std::ranges::equal(input.types, node_.types, {}, &Type::id, &Type::id);
+      if (top_.rows > 0 && sorts_alike) inputs_.back().cursor->WantTop(top_);
     }
     return {};
   }
@@ -116,13 +127,15 @@ class AppendCursor : public Cursor {
     }
     expected_end_ = end;
     expected_ = nullptr;
-    if (end == next_ + 1 || IsPaced(*context_)) return;
+    if (!node_.reads_ahead || end == next_ + 1 || IsPaced(*context_)) return;
     std::vector<kv::ExpectedRead> reads;
     for (size_t i = next_ + 1; i < end; ++i) {
       inputs_[i].cursor->Want(wanted_);
       inputs_[i].cursor->ListFirstRead(&reads);
     }
-    expected_ = context_->TxnFor(*node_.table)->Expect(std::move(reads));
+    if (reads.empty()) return;
+    kv::Txn* const txn = node_.table == nullptr ? context_->txn : context_->TxnFor(*node_.table);
+    expected_ = txn->Expect(std::move(reads));
   }
 
   // Equal rows come in the order of their inputs.

@@ -95,6 +95,10 @@ Batch Slice(const Batch& in, size_t begin, size_t end) {
   return Select(in, selection);
 }
 
+void SetTypes(const std::vector<Type>& types, Batch* batch) {
+  for (size_t c = 0; c < types.size(); ++c) batch->mutable_column(c).set_type(types[c]);
+}
+
 Row Concat(const Row& left, const Row& right) {
   Row out;
   out.reserve(left.size() + right.size());

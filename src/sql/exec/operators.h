@@ -108,6 +108,8 @@ int64_t RowsThatDecide(ApplyNode::Mode mode);
 // The rows of `in` that `selection` lists.
 Batch Select(const Batch& in, const std::vector<uint32_t>& selection);
 Batch Slice(const Batch& in, size_t begin, size_t end);
+// For set operations, whose inputs' columns may differ in their modifiers.
+void SetTypes(const std::vector<Type>& types, Batch* batch);
 Row Concat(const Row& left, const Row& right);
 Row NullRow(size_t width);
 // 57014 where the statement was cancelled.

@@ -1,7 +1,6 @@
-// SetOp: UNION ALL gives the rows of one input and then those of the other. INTERSECT and EXCEPT
-// count the rows of the right input, and look for each row of the left one among them. Where there
-// is no memory for more rows, those that are new go to disk, dealt out by their hash, and are
-// compared part by part.
+// SetOp: INTERSECT and EXCEPT count the rows of the right input, and look for each row of the left
+// one among them. Where there is no memory for more rows, those that are new go to disk, dealt out
+// by their hash, and are compared part by part.
 #include <memory>
 #include <numeric>
 #include <utility>
@@ -14,41 +13,6 @@
 
 namespace steno::sql {
 namespace {
-
-// The inputs' columns may differ in their modifiers.
-void SetTypes(const std::vector<Type>& types, Batch* batch) {
-  for (size_t c = 0; c < types.size(); ++c) batch->mutable_column(c).set_type(types[c]);
-}
-
-class AppendCursor : public Cursor {
- public:
-  AppendCursor(const SetOpNode& node, ExecContext* context) : node_(node) {
-    for (const PhysicalPtr& input : node.inputs) inputs_.push_back(OpenNode(*input, context));
-  }
-
-  void Want(int64_t rows) override {
-    for (const CursorPtr& input : inputs_) input->Want(rows);
-  }
-  void Close() override {
-    for (const CursorPtr& input : inputs_) input->Close();
-  }
-
-  Task<SqlResult<bool>> Next(Batch* out) override {
-    for (; next_ < inputs_.size(); ++next_) {
-      SqlResult<bool> more = co_await inputs_[next_]->Next(out);
-      CO_RETURN_IF_ERROR(more);
-      if (!*more) continue;
-      SetTypes(node_.types, out);
-      co_return true;
-    }
-    co_return false;
-  }
-
- private:
-  const SetOpNode& node_;
-  std::vector<CursorPtr> inputs_;
-  size_t next_ = 0;
-};
 
 class CompareCursor : public Cursor {
  public:
@@ -232,9 +196,8 @@ class CompareCursor : public Cursor {
 }  // namespace
 
 CursorPtr MakeSetOp(const SetOpNode& node, ExecContext* context) {
-  if (node.op != SetOpNode::Op::kUnion) return std::make_unique<CompareCursor>(node, context);
-  CHECK(node.all) << "what repeats in a union is left out behind it";
-  return std::make_unique<AppendCursor>(node, context);
+  CHECK(node.op != SetOpNode::Op::kUnion) << "a union is planned as an Append";
+  return std::make_unique<CompareCursor>(node, context);
 }
 
 }  // namespace steno::sql

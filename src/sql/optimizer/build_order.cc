@@ -6,6 +6,7 @@
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/nearest_selection.h"
 #include "sql/optimizer/physical_builder.h"
+#include "sql/optimizer/unions.h"
 #include "sql/types/limits.h"
 
 namespace steno::sql {
@@ -68,7 +69,8 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   Demand below = demand;
   if (sorts) below = {.order = node.keys};
   below.rows = RowsWanted(node);
-  if (!Enabled("UseIndexOrder")) below.order.clear();
+  // Programs rely on a limit without an order taking the first branch of a union first.
+  if (!Enabled("UseIndexOrder") || (!sorts && ReadsUnionAll(node))) below.order.clear();
   const bool may_search = sorts && !node.keys[0].descending && !node.keys[0].nulls_first &&
                           below.rows > 0 && below.rows <= kBatchRows && Enabled("SelectIndex") &&
                           !methods_.Discourages(PlanMethod::kIndexScan) &&

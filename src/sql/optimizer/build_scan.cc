@@ -102,8 +102,10 @@ bool FindScans(PhysicalNode* node, const TableDescriptor& table, std::vector<Sca
     return StoresRowsOf(scans->back()->table->id, table);
   }
   // A merge reads ahead in all of its inputs.
-  const bool passes = node->kind == PhysicalKind::kProject ||
-                      (node->kind == PhysicalKind::kAppend && As<AppendNode>(*node).keys.empty());
+  const bool passes =
+      node->kind == PhysicalKind::kProject ||
+      (node->kind == PhysicalKind::kAppend && As<AppendNode>(*node).table != nullptr &&
+       As<AppendNode>(*node).keys.empty());
   return passes && std::ranges::all_of(node->inputs, [&](const PhysicalPtr& input) {
            return FindScans(input.get(), table, scans);
          });
@@ -142,18 +144,11 @@ std::optional<BuiltNode> PhysicalBuilder::TryUnion(const LogicalScan& node, cons
   }
   if (Rank{discouraged, cost} >= Rank{best.discouraged, best.wanted_cost}) return std::nullopt;
   in_union_ = true;
-  BuiltNode all = BuildScan(*parts[0], {});
-  for (size_t i = 1; i < parts.size(); ++i) {
-    auto both = std::make_unique<SetOpNode>();
-    both->all = true;
-    both->types = all.node->types;
-    both->inputs.push_back(std::move(all.node));
-    both->inputs.push_back(BuildScan(*parts[i], {}).node);
-    both->rows = both->inputs[0]->rows + both->inputs[1]->rows;
-    all.node = std::move(both);
-  }
+  std::vector<BuiltNode> scans;
+  scans.reserve(parts.size());
+  for (const auto& part : parts) scans.push_back(BuildScan(*part, {}));
   in_union_ = false;
-  return all;
+  return BuiltNode{Appended(std::move(scans), node.columns), node.columns};
 }
 
 KeyRange PhysicalBuilder::ResolveRange(KeyRange range, const std::vector<ColumnId>& layout) const {

@@ -193,8 +193,6 @@ size_t RowWiseInputs(const PhysicalNode& node) {
       return of_join(As<NestedLoopJoinNode>(node).type);
     case PhysicalKind::kAppend:
       return node.inputs.size();
-    case PhysicalKind::kSetOp:
-      return As<SetOpNode>(node).op == SetOpNode::Op::kUnion && As<SetOpNode>(node).all ? 2 : 0;
     default:
       return 0;
   }

@@ -132,7 +132,7 @@ BuiltNode PhysicalBuilder::BuildNode(const LogicalNode& node, const Demand& dema
     case LogicalKind::kLimit:
       return BuildLimit(As<LogicalLimit>(node), demand);
     case LogicalKind::kSetOp:
-      return BuildSetOp(As<LogicalSetOp>(node));
+      return BuildSetOp(As<LogicalSetOp>(node), demand);
     case LogicalKind::kLock:
       return BuildLock(As<LogicalLock>(node), demand);
     case LogicalKind::kWindow:
@@ -291,9 +291,16 @@ BuiltNode PhysicalBuilder::BuildFilter(const LogicalFilter& node, const Demand& 
 BuiltNode PhysicalBuilder::BuildProject(const LogicalProject& node, const Demand& demand) {
   // In terms of the input's columns; none where a key is computed here.
   Demand below = demand;
-  for (LogicalSortKey& key : below.order) {
+  below.order.clear();
+  std::vector<size_t> places;  // of below's keys among the demanded ones
+  for (size_t i = 0; i < demand.order.size(); ++i) {
+    LogicalSortKey key = demand.order[i];
     const Expr& e = *node.exprs[static_cast<size_t>(SlotOf(node.columns, key.column))];
+    // A constant, such as the tag of a branch of a union, is in any order.
+    if (demand.use == OrderUse::kSort && IsRowIndependent(e) && !AnyNode(e, IsAnyCall)) continue;
     key.column = e.kind == ExprKind::kColumn ? e.index : -1;
+    below.order.push_back(key);
+    places.push_back(i);
   }
   if (below.distance != nullptr) {
     below.distance = Rewrite(below.distance, [&node](const ExprPtr& e) -> ExprPtr {
@@ -304,6 +311,11 @@ BuiltNode PhysicalBuilder::BuildProject(const LogicalProject& node, const Demand
     if (!MayBeDistance(*below.distance)) below.distance = nullptr;
   }
   BuiltNode input = BuildNode(*node.inputs[0], DemandOn(node.inputs[0]->columns, below));
+  if (below.IsMetBy(input.ordered)) {
+    input.ordered = demand.order.size();
+  } else if (input.ordered > 0 && input.ordered < places.size()) {
+    input.ordered = places[input.ordered];
+  }
   const bool identity = node.columns == input.layout &&
                         std::all_of(node.exprs.begin(), node.exprs.end(), [&](const ExprPtr& e) {
                           const auto i = static_cast<size_t>(&e - node.exprs.data());
@@ -329,32 +341,6 @@ BuiltNode PhysicalBuilder::BuildProjectSet(const LogicalProjectSet& node, const 
   out->rows = input.node->rows * 10;
   out->inputs.push_back(std::move(input.node));
   return {std::move(out), std::move(layout), input.ordered};
-}
-
-BuiltNode PhysicalBuilder::BuildSetOp(const LogicalSetOp& node) {
-  auto out = std::make_unique<SetOpNode>();
-  out->op = node.op;
-  // What repeats in a union is left out behind it.
-  const bool merges = node.op == SetOpNode::Op::kUnion && !node.all;
-  out->all = node.all || merges;
-  for (const LogicalPtr& input : node.inputs) {
-    BuiltNode built = Arrange(BuildNode(*input), input->columns);
-    out->rows += built.node->rows;
-    out->inputs.push_back(std::move(built.node));
-  }
-  out->types = TypesOf(node.columns);
-  if (!merges) return {std::move(out), node.columns};
-  auto distinct = std::make_unique<DistinctNode>();
-  for (size_t i = 0; i < node.columns.size(); ++i) distinct->slots.push_back(static_cast<int>(i));
-  distinct->types = out->types;
-  distinct->rows = out->rows;
-  BuiltNode all{std::move(out), node.columns};
-  std::vector<LogicalSortKey> keys;
-  keys.reserve(node.columns.size());
-  for (const ColumnId id : node.columns) keys.push_back({id});
-  distinct->sorted = SortInsteadOfHashing(keys, &all);
-  distinct->inputs.push_back(std::move(all.node));
-  return {std::move(distinct), node.columns};
 }
 
 }  // namespace steno::sql

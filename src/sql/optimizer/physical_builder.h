@@ -5,7 +5,7 @@
 // outer query are not in any layout; the environment says which exec_param holds them (ApplyNode).
 //
 // One file a family of nodes: physical_builder.cc, build_order.cc, build_group.cc, build_scan.cc,
-// build_join.cc, build_whole.cc, build_window.cc, build_change.cc.
+// build_join.cc, build_whole.cc, build_window.cc, build_set_op.cc, build_change.cc.
 #pragma once
 
 #include <map>
@@ -74,7 +74,16 @@ class PhysicalBuilder {
   BuiltNode BuildFilter(const LogicalFilter& node, const Demand& demand);
   BuiltNode BuildProject(const LogicalProject& node, const Demand& demand);
   BuiltNode BuildProjectSet(const LogicalProjectSet& node, const Demand& demand);
-  BuiltNode BuildSetOp(const LogicalSetOp& node);
+
+  // build_set_op.cc
+  BuiltNode BuildSetOp(const LogicalSetOp& node, const Demand& demand);
+  // All rows of the union's branches.
+  BuiltNode BuildBranches(const LogicalSetOp& node, const Demand& demand);
+  // `demand` is over the columns of `node`.
+  BuiltNode BuildBranch(const LogicalSetOp& node, const LogicalNode& branch, Demand demand);
+  // REQUIRES: the slots of each input correspond to `columns`.
+  std::unique_ptr<AppendNode> Appended(std::vector<BuiltNode> inputs,
+                                       const std::vector<ColumnId>& columns) const;
 
   // build_group.cc
   BuiltNode BuildAggregate(const LogicalAggregate& node, const Demand& demand);

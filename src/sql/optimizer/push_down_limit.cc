@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "sql/optimizer/rules.h"
+#include "sql/optimizer/unions.h"
 
 namespace steno::sql {
 namespace {
@@ -26,6 +27,10 @@ void Hint(LogicalNode& node, int64_t rows) {
     case LogicalKind::kProject:
     case LogicalKind::kLock:
       return Hint(*node.inputs[0], rows);
+    case LogicalKind::kSetOp:
+      if (!IsUnionAll(node)) return;
+      for (LogicalPtr& input : node.inputs) Hint(*input, rows);
+      return;
     default:
       return;
   }

@@ -5,13 +5,16 @@
 //     scan t filter=(a = 1)    ►       limit 1 by b desc
 //                                        scan t filter=(a = 1), (b IS NOT NULL)
 //
-// Several of them over a table without conditions each get a scan of their own.
+// Several of them over a table without conditions each get a scan of their own. A single one over
+// UNION ALL reads one row of each branch that has such an index.
 #include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "sql/optimizer/correlation.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/optimizer/rules.h"
+#include "sql/optimizer/unions.h"
 #include "sql/types/identical.h"
 
 namespace steno::sql {
@@ -22,17 +25,26 @@ struct End {
   bool last = false;
 };
 
+struct ColumnEnd {
+  ColumnId column = 0;
+  bool last = false;
+};
+
 // The end of a column that the call asks for; none: it asks for something else.
-std::optional<End> EndOf(const AggregateCall& call, const LogicalScan& scan) {
+std::optional<ColumnEnd> ColumnEndOf(const AggregateCall& call) {
   const bool last = call.aggregate->name == "max";
   const bool plain =
       (last || call.aggregate->name == "min") && call.args.size() == 1 && call.filter == nullptr;
   if (!plain) return std::nullopt;
   const ExprPtr& column = StripRelabels(call.args[0]);
   if (column->kind != ExprKind::kColumn || !EqualityIsIdentity(column->type)) return std::nullopt;
-  const auto at = std::ranges::find(scan.columns, column->index);
-  if (at == scan.columns.end()) return std::nullopt;
-  return End{static_cast<size_t>(at - scan.columns.begin()), last};
+  return ColumnEnd{column->index, last};
+}
+
+std::optional<size_t> PlaceOfColumn(const LogicalNode& node, ColumnId column) {
+  const auto at = std::ranges::find(node.columns, column);
+  if (at == node.columns.end()) return std::nullopt;
+  return static_cast<size_t>(at - node.columns.begin());
 }
 
 // Whether the index has the rows that pass the scan's conditions next to each other, in the order
@@ -68,6 +80,16 @@ bool HasInOrder(const IndexDescriptor& index, const LogicalScan& scan, size_t sl
   return false;
 }
 
+// None unless an index has that end of the scan's rows.
+std::optional<End> IndexedEndOf(const LogicalScan& scan, ColumnEnd end) {
+  const std::optional<size_t> slot = PlaceOfColumn(scan, end.column);
+  const bool found = slot.has_value() && !scan.table->is_virtual &&
+                     std::ranges::any_of(scan.table->indexes, [&](const IndexDescriptor& index) {
+                       return !index.inverted && HasInOrder(index, scan, *slot);
+                     });
+  return found ? std::optional(End{*slot, end.last}) : std::nullopt;
+}
+
 class MinMaxSeeker {
  public:
   explicit MinMaxSeeker(LogicalStatement* statement) : columns_(statement->columns) {}
@@ -77,6 +99,12 @@ class MinMaxSeeker {
     if (node->kind != LogicalKind::kAggregate) return;
     auto& aggregate = As<LogicalAggregate>(*node);
     const bool whole = aggregate.groups.empty() && aggregate.sets.empty();
+    if (whole && aggregate.calls.size() == 1 && ReadsUnionAll(aggregate) &&
+        IsRepeatable(aggregate)) {
+      const std::optional<ColumnEnd> end = ColumnEndOf(aggregate.calls[0]);
+      if (end.has_value()) KeepEndsBelow(aggregate.inputs.data(), *end);
+      return;
+    }
     if (!whole || aggregate.inputs[0]->kind != LogicalKind::kScan) return;
     const std::vector<End> ends = EndsOf(aggregate, As<LogicalScan>(*aggregate.inputs[0]));
     if (ends.empty()) return;
@@ -89,18 +117,36 @@ class MinMaxSeeker {
   static std::vector<End> EndsOf(const LogicalAggregate& aggregate, const LogicalScan& scan) {
     constexpr size_t kScansMax = 8;
     const size_t calls = aggregate.calls.size();
-    if (scan.table->is_virtual || calls > kScansMax) return {};
+    if (calls > kScansMax) return {};
     if (calls > 1 && !scan.filters.empty()) return {};
     std::vector<End> ends;
     for (const AggregateCall& call : aggregate.calls) {
-      const std::optional<End> end = EndOf(call, scan);
-      const bool found = end.has_value() && std::ranges::any_of(scan.table->indexes, [&](auto& i) {
-                           return !i.inverted && HasInOrder(i, scan, end->slot);
-                         });
-      if (!found) return {};
+      const std::optional<ColumnEnd> asked = ColumnEndOf(call);
+      const std::optional<End> end = asked.has_value() ? IndexedEndOf(scan, *asked) : std::nullopt;
+      if (!end.has_value()) return {};
       ends.push_back(*end);
     }
     return ends;
+  }
+
+  // Follows the column through projections and unions to its scans.
+  void KeepEndsBelow(LogicalPtr* node, ColumnEnd end) {
+    const std::optional<size_t> slot = PlaceOfColumn(**node, end.column);
+    if (!slot.has_value()) return;
+    if ((*node)->kind == LogicalKind::kScan) {
+      const std::optional<End> found = IndexedEndOf(As<LogicalScan>(**node), end);
+      if (found.has_value()) KeepEnd(node, *found);
+    } else if ((*node)->kind == LogicalKind::kProject) {
+      const Expr& value = *StripRelabels(As<LogicalProject>(**node).exprs[*slot]);
+      if (value.kind == ExprKind::kColumn)
+        KeepEndsBelow((*node)->inputs.data(), {value.index, end.last});
+    } else if (IsUnionAll(**node)) {
+      for (LogicalPtr& branch : (*node)->inputs) {
+        const ColumnId own = branch->columns[*slot];
+        if (SameKeys(columns_.Get(own).type.id, columns_.Get(end.column).type.id))
+          KeepEndsBelow(&branch, {own, end.last});
+      }
+    }
   }
 
   // Puts a limit of one row above the scan.

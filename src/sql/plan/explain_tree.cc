@@ -118,6 +118,7 @@ class ColumnNames {
         return OfTable(*scan.table, scan.alias, scan.ordinals[at]);
       }
       case PhysicalKind::kAppend:
+        if (As<AppendNode>(node).table == nullptr) return Of(*node.inputs[0], slot);
         return Named(As<AppendNode>(node).alias, As<AppendNode>(node).labels[at]);
       case PhysicalKind::kCteScan: {
         const auto& scan = As<CteScanNode>(node);
@@ -268,6 +269,7 @@ class TreeMaker {
       case PhysicalKind::kSort:
       case PhysicalKind::kDistinct:
       case PhysicalKind::kSetOp:
+      case PhysicalKind::kAppend:
       case PhysicalKind::kRecursiveUnion:
       case PhysicalKind::kWindow:
       case PhysicalKind::kProjectSet:
@@ -491,15 +493,8 @@ class TreeMaker {
   }
 
   static void DescribeSetOp(const SetOpNode& node, ExplainNode* out) {
-    const std::string all = node.all ? " All" : "";
-    switch (node.op) {
-      case SetOpNode::Op::kUnion:
-        return node.all ? Name("Append", "Append", out) : Name("SetOp", "HashSetOp Union", out);
-      case SetOpNode::Op::kIntersect:
-        return Name("SetOp", "HashSetOp Intersect" + all, out);
-      case SetOpNode::Op::kExcept:
-        return Name("SetOp", "HashSetOp Except" + all, out);
-    }
+    const char* const op = node.op == SetOpNode::Op::kIntersect ? "Intersect" : "Except";
+    Name("SetOp", fmt::format("HashSetOp {}{}", op, node.all ? " All" : ""), out);
   }
 
   static void DescribeInsert(const InsertNode& node, ExplainNode* out) {

@@ -397,17 +397,19 @@ struct ApplyNode final : PhysicalNodeOf<PhysicalKind::kApply> {
   int work_table = 0;
 };
 
-// Columns correspond by position and have the same types. kUnion with `all` appends.
+// Columns correspond by position and have the same types. A union is an AppendNode instead.
 struct SetOpNode final : PhysicalNodeOf<PhysicalKind::kSetOp> {
   enum class Op { kUnion, kIntersect, kExcept };
   Op op = Op::kUnion;
   bool all = false;
 };
 
-// The partitions of a table, one input each. Only those are read whose bounds meet the ranges of
-// `selector`, a scan of the partition key that is never run.
+// The rows of all inputs: the branches of UNION ALL or of an OR, or the partitions of a table. Only
+// those partitions are read whose bounds meet the ranges of `selector`, a scan of the partition key
+// that is never run.
 struct AppendNode final : PhysicalNodeOf<PhysicalKind::kAppend> {
-  TablePtr table;
+  bool reads_ahead = true;  // no input has effects that a later one may depend on
+  TablePtr table;           // null, and without the next four fields, unless it is partitioned
   std::string alias;
   std::vector<std::string> labels;           // of the output columns, for EXPLAIN
   std::vector<size_t> partitions;            // of each input: its place in Partitioning::partitions

@@ -12,6 +12,7 @@ namespace {
 
 // Returns null unless exactly one input is selected. The Append reports an error of its selector.
 const PhysicalNode* OnlyInputOf(const AppendNode& append, EvalContext& eval) {
+  if (append.table == nullptr) return nullptr;
   const SqlResult<std::vector<bool>> wanted =
       SelectPartitions(*append.table, append.selector.get(), eval);
   if (!wanted.has_value() || std::ranges::count(*wanted, true) != 1) return nullptr;

@@ -4,10 +4,15 @@
 #include <utility>
 
 #include "sql/catalog/rows/key_versions.h"
+#include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/optimizer/clone.h"
+#include "sql/optimizer/correlation.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/nearest_selection.h"
 #include "sql/optimizer/restrictions.h"
+#include "sql/optimizer/rules.h"
+#include "sql/optimizer/unions.h"
 
 namespace steno::sql {
 
@@ -34,6 +39,28 @@ bool GivesOneRow(const PhysicalNode& node) {
     default:
       return false;
   }
+}
+
+bool HasInvertedIndex(const TableDescriptor& table) {
+  if (table.tree == nullptr) return std::ranges::any_of(table.indexes, &IndexDescriptor::inverted);
+  return std::ranges::any_of(table.tree->leaves(), [](const PartitionTree::Leaf& leaf) {
+    return HasInvertedIndex(*leaf.table);
+  });
+}
+
+// Whether each scan of the plan reads an index by the value of `exec_param`. Otherwise a wrong
+// estimate of the other side would cost a scan of a table for each of its rows.
+bool ReadsOnlyBy(const PhysicalNode& node, int exec_param) {
+  if (node.kind == PhysicalKind::kScan) {
+    const ExprPtr& condition = As<ScanNode>(node).index_condition;
+    return condition != nullptr && AnyNode(*condition, [exec_param](const Expr& e) {
+             return e.kind == ExprKind::kExecParam && e.index == exec_param;
+           });
+  }
+  return node.kind != PhysicalKind::kVirtualScan && node.kind != PhysicalKind::kLookupJoin &&
+         std::ranges::all_of(node.inputs, [exec_param](const PhysicalPtr& input) {
+           return ReadsOnlyBy(*input, exec_param);
+         });
 }
 
 }  // namespace
@@ -143,6 +170,73 @@ double JoinBuilder::MatchesOf(size_t relation) const {
 }
 
 std::optional<JoinProblem::Lookup> JoinBuilder::FindLookup(size_t relation, Set from) const {
+  const std::optional<JoinProblem::Lookup> range = FindRangeLookup(relation, from);
+  return range.has_value() ? range : FindRerun(relation, from);
+}
+
+bool JoinBuilder::MayRerun(size_t relation) const {
+  const JoinGraph::Relation& r = graph_.relations[relation];
+  const bool may_gain = r.node->kind == LogicalKind::kScan
+                            ? HasInvertedIndex(*As<LogicalScan>(*r.node).table)
+                            : ReadsUnionAll(*r.node);
+  return may_gain && r.type != JoinType::kFull && r.distinct_by.empty() &&
+         owner_.statement_.read_only && owner_.Enabled("LookupJoin") &&
+         owner_.Enabled("SelectIndex");
+}
+
+LogicalPtr JoinBuilder::MatchesOfRow(size_t relation, Set from) const {
+  const JoinGraph::Relation& r = graph_.relations[relation];
+  LogicalPtr matches = Clone(*r.node);
+  if (matches == nullptr) return nullptr;
+  ExprList conditions = r.filters;
+  for (ExprPtr& e : ConditionsOf(from, Set{1} << relation)) conditions.push_back(std::move(e));
+  PushConditions(&matches, std::move(conditions));
+  return matches;
+}
+
+std::optional<JoinProblem::Lookup> JoinBuilder::FindRerun(size_t relation, Set from) const {
+  if (from == 0 || !MayRerun(relation) || ConditionsOf(from, Set{1} << relation).empty()) {
+    return std::nullopt;
+  }
+  const LogicalPtr matches = MatchesOfRow(relation, from);
+  if (matches == nullptr || !IsRepeatable(*matches) || !owner_.MayTryRerun()) return std::nullopt;
+  // The plan is only estimated, so one parameter can stand for all columns of the other side.
+  const int of_row = owner_.out_.exec_params;
+  const PhysicalBuilder::Environment saved = owner_.environment_;
+  for (const ColumnId id : FreeColumns(*matches)) owner_.environment_.try_emplace(id, of_row);
+  const PhysicalPtr plan = owner_.BuildNode(*matches).node;
+  owner_.environment_ = saved;
+  if (!ReadsOnlyBy(*plan, of_row)) return std::nullopt;
+  EstimateCost(plan.get());
+  return JoinProblem::Lookup{.rows = plan->rows,
+                             .cost = plan->cost + kRoundTripCost,
+                             .discouraged = CountDiscouraged(*plan, owner_.methods_)};
+}
+
+BuiltNode JoinBuilder::BuildRerun(const JoinTree& tree, BuiltNode left) {
+  const auto relation = static_cast<size_t>(tree.right->relation);
+  const JoinType type = graph_.relations[relation].type;
+  const bool joins = type == JoinType::kInner || type == JoinType::kLeft;
+  const std::vector<ColumnId> left_columns = left.layout;
+  const double runs = left.node->rows;
+  LogicalApply apply;
+  apply.inputs.resize(2);
+  apply.inputs[1] = MatchesOfRow(relation, tree.left->relations);
+  if (joins) {
+    apply.mode = type == JoinType::kInner ? ApplyNode::Mode::kInner : ApplyNode::Mode::kLeft;
+    return owner_.Applied(apply, std::move(left), runs);
+  }
+  ColumnTable& columns = owner_.statement_.columns;
+  apply.mode = ApplyNode::Mode::kExists;
+  apply.columns = {columns.Add({.name = "exists", .type = Type{TypeId::kBool}})};
+  const ExprPtr exists = columns.Ref(apply.columns[0]);
+  const size_t ordered = left.ordered;
+  BuiltNode tested = owner_.Filtered(owner_.Applied(apply, std::move(left), runs),
+                                     {type == JoinType::kSemi ? exists : MakeNot(exists)});
+  return {owner_.Arrange(std::move(tested), left_columns).node, left_columns, ordered};
+}
+
+std::optional<JoinProblem::Lookup> JoinBuilder::FindRangeLookup(size_t relation, Set from) const {
   const LogicalScan* scan = LookupScanOf(relation);
   const JoinType type = graph_.relations[relation].type;
   const bool possible = scan != nullptr && type != JoinType::kFull && from != 0 &&
@@ -392,6 +486,10 @@ BuiltNode JoinBuilder::BuildTree(const JoinTree& tree) {
       relation < 0 ? JoinType::kInner : graph_.relations[static_cast<size_t>(relation)].type;
   std::optional<BuiltNode> out;
   if (tree.method == JoinMethod::kMerge) out = BuildMerge(tree);
+  const bool reruns =
+      tree.method == JoinMethod::kLookup && MayRerun(static_cast<size_t>(relation)) &&
+      !FindRangeLookup(static_cast<size_t>(relation), tree.left->relations).has_value();
+  if (reruns) out = BuildRerun(tree, BuildTree(*tree.left));
   if (!out.has_value()) {
     const ExprList conditions = ConditionsOf(tree.left->relations, right_set);
     BuiltNode left = BuildTree(*tree.left);

@@ -42,6 +42,15 @@ class JoinBuilder {
   double DistinctOf(const JoinGraph::Member& member) const;
   double MatchesOf(size_t relation) const;
   std::optional<JoinProblem::Lookup> FindLookup(size_t relation, JoinGraph::Set from) const;
+  // A lookup that reads one range of an ordered index.
+  std::optional<JoinProblem::Lookup> FindRangeLookup(size_t relation, JoinGraph::Set from) const;
+  // A lookup that runs the relation's plan for each row, with the join's conditions in its scans:
+  // searches in inverted indexes, and the branches of a union.
+  std::optional<JoinProblem::Lookup> FindRerun(size_t relation, JoinGraph::Set from) const;
+  bool MayRerun(size_t relation) const;
+  // The relation's rows that match one row of `from`; null if it cannot be planned so.
+  LogicalPtr MatchesOfRow(size_t relation, JoinGraph::Set from) const;
+  BuiltNode BuildRerun(const JoinTree& tree, BuiltNode left);
   const std::optional<JoinProblem::Lookup>& KnownLookup(size_t relation, JoinGraph::Set from);
   // The table of a relation that has indexes; null: it has none.
   const LogicalScan* ScanOf(size_t relation) const;

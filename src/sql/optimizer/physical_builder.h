@@ -214,6 +214,11 @@ class PhysicalBuilder {
     constexpr int kAlternativesMax = 500;
     return ++alternatives_ <= kAlternativesMax;
   }
+  // The same for the inner sides of joins, which are tried for many sets of other relations.
+  bool MayTryRerun() {
+    constexpr int kRerunsMax = 200;
+    return ++reruns_ <= kRerunsMax;
+  }
   // Whether `e` refers to columns of an outer query, or to none.
   bool IsOuterValue(const Expr& e) const;
 
@@ -232,6 +237,7 @@ class PhysicalBuilder {
   bool qualify_ = false;  // several tables: EXPLAIN names columns with them
   bool in_union_ = false;
   int alternatives_ = 0;
+  int reruns_ = 0;
 };
 
 // By how many of the demanded keys rows are ordered that come in the order of `keys`.

@@ -363,6 +363,10 @@ void Push(LogicalPtr& node, ExprList conjuncts) {
 
 }  // namespace
 
+void PushConditions(LogicalPtr* root, ExprList conjuncts) {
+  Push(*root, std::move(conjuncts));
+}
+
 void PushDownPredicates(LogicalStatement* statement) {
   ForEachRoot(statement, [](LogicalPtr& root) { Push(root, {}); });
 }

@@ -56,6 +56,9 @@ void PushDownLimit(LogicalStatement* statement);
 // Comes before the rules, in a custom plan. Returns whether it has replaced a parameter.
 bool FoldParameters(LogicalStatement* statement, std::span<const Datum> values);
 
+// Filters the tree's rows by the conjuncts, each as far down as PushDownPredicates would put it.
+void PushConditions(LogicalPtr* root, ExprList conjuncts);
+
 std::span<const Rule> AllRules();
 // All but the disabled ones. After each the statement is verified: no node uses a column that its
 // inputs, or the queries around it, do not make. XX000 otherwise: a wrong rewrite costs the

@@ -150,6 +150,9 @@ class Cursor {
   virtual void Sift(const RowSieve* /*sieve*/) {}
   // Before the first Next: the reader wants only these rows. Others may come all the same.
   virtual void WantTop(const TopRows& /*top*/) {}
+  // Before the first Next: the reader would discard the first `rows` rows. Returns true if the
+  // cursor leaves them out instead.
+  virtual bool SkipFirst(int64_t /*rows*/) { return false; }
   // Before the first Next: adds the read that it will begin with, if it knows one that takes no
   // lock. No I/O, and no error: Next reports these.
   virtual void ListFirstRead(std::vector<kv::ExpectedRead>* /*reads*/) {}

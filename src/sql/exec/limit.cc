@@ -24,6 +24,7 @@ class LimitCursor : public Cursor {
       CO_RETURN_IF_ERROR(offset);
       wanted_ = limit->value_or(kAll);
       to_skip_ = offset->value_or(0);
+      if (to_skip_ > 0 && input_->SkipFirst(to_skip_)) to_skip_ = 0;
     }
     while (wanted_ > 0) {
       input_->Want(RowsToWant());

@@ -28,6 +28,7 @@ class MeasuredCursor : public Cursor {
   }
   void Want(int64_t rows) override { inner_->Want(rows); }
   void WantTop(const TopRows& top) override { inner_->WantTop(top); }
+  bool SkipFirst(int64_t rows) override { return inner_->SkipFirst(rows); }
   void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override {
     inner_->ListFirstRead(reads);
   }

@@ -25,6 +25,11 @@ CursorPtr MakeFilter(const FilterNode& node, ExecContext* context);
 CursorPtr MakeProject(const ProjectNode& node, ExecContext* context);
 // Whether the scan gives one row by its whole primary key, whatever that holds.
 bool ReadsOneRow(const ScanNode& scan);
+// Whether the scan just reads its ranges from end to end, and locks nothing.
+inline bool ReadsRangesOnly(const ScanNode& scan) {
+  return !scan.points && !scan.search.has_value() && scan.nearest == nullptr &&
+         scan.first_of == 0 && scan.lock.strength == kv::LockStrength::kNone;
+}
 // For what is but one row of a table by its primary key, which needs few of the steps of others;
 // null where it is not.
 CursorPtr MakePointRead(const ProjectNode& node, ExecContext* context);

@@ -36,6 +36,7 @@ class PacedCursor final : public Cursor {
   void Want(int64_t rows) override { inner_->Want(rows); }
   void Sift(const RowSieve* sieve) override { inner_->Sift(sieve); }
   void WantTop(const TopRows& top) override { inner_->WantTop(top); }
+  bool SkipFirst(int64_t rows) override { return inner_->SkipFirst(rows); }
   void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override {
     inner_->ListFirstRead(reads);
   }

@@ -58,6 +58,7 @@ class ProjectCursor : public Cursor {
     input_.WantTop(below);
   }
 
+  bool SkipFirst(int64_t rows) override { return MaySkipRows(node_) && input_.SkipFirst(rows); }
   void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override { input_.ListFirstRead(reads); }
   void Close() override { input_.Close(); }
 

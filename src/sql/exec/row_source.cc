@@ -279,6 +279,28 @@ Task<SqlResult<std::vector<RowSource::Page>>> RowSource::Scan(std::vector<kv::Sp
   co_return pages;
 }
 
+Task<SqlStatus> RowSource::Skip(std::vector<kv::Span>* spans, bool reverse) {
+  int64_t left = std::exchange(to_skip_, 0);
+  auto span = spans->begin();
+  while (left > 0 && span != spans->end()) {
+    CO_RETURN_IF_ERROR(CheckCancel(*context_));
+    if (context_->low_priority) co_await context_->host->Pace();
+    const kv::ScanOptions options{
+        .reverse = reverse, .max_rows = std::min(left, kScanPageRows), .snapshot = snapshot()};
+    auto page = co_await context_->TxnFor(*table_)->Scan(*span, options);
+    if (!page.has_value()) co_return FromKvError(page.error());
+    if (std::ssize(page->rows.rows) > left) {
+      const kv::Key first_wanted(page->rows.key(static_cast<size_t>(left)));
+      page->resume = reverse ? first_wanted + '\0' : first_wanted;
+    }
+    left -= std::ssize(page->rows.rows);
+    if (page->resume.has_value()) (reverse ? span->end : span->start) = *page->resume;
+    if (!page->resume.has_value() || span->start >= span->end) ++span;
+  }
+  spans->erase(spans->begin(), span);
+  co_return SqlStatus();
+}
+
 SqlResult<RowSource::Rows> RowSource::Adopt(kv::ScanReply entries, kv::ReadId read) const {
   Rows rows;
   rows.entries = std::move(entries);

@@ -62,6 +62,10 @@ class RowSource {
   Task<SqlResult<std::vector<Page>>> Scan(std::vector<kv::Span> spans, bool reverse,
                                           int64_t max_rows);
   Task<SqlResult<Page>> Scan(kv::Span span, bool reverse, int64_t max_rows);
+  // The first `rows` entries of the spans are not wanted. Skip cuts them off, and fetches no row.
+  void SkipFirst(int64_t rows) { to_skip_ = rows; }
+  bool has_to_skip() const { return to_skip_ > 0; }
+  Task<SqlStatus> Skip(std::vector<kv::Span>* spans, bool reverse);
   // The rows of entries that the caller has read itself. Unless direct(), only their keys.
   SqlResult<Rows> Adopt(kv::ScanReply entries, kv::ReadId read) const;
   // Gets the rows that the keys of the pages lead to, until they take `bytes_max`. The pages are
@@ -120,6 +124,7 @@ class RowSource {
   // So many rows are fetched at once. Until their size is known, that is few enough for large ones.
   int64_t fetch_rows_ = 512;
   int64_t fetched_bytes_ = 0;
+  int64_t to_skip_ = 0;
   static constexpr size_t kKeysPerGetMax = 1024;
   size_t keys_per_get_ = kKeysPerGetMax;
   bool newest_ = false;

@@ -63,6 +63,7 @@ class ScanCursor : public Cursor {
       SqlResult<std::vector<kv::Span>> spans = SpansOf(node_, *context_->eval);
       CO_RETURN_IF_ERROR(spans);
       spans_ = *std::move(spans);
+      if (source_.has_to_skip()) CO_RETURN_IF_ERROR(co_await source_.Skip(&spans_, node_.reverse));
       if (node_.search.has_value()) {
         CO_ASSIGN_OR_RETURN(auto candidates, co_await FindCandidates(&node_, context_));
         points_ = candidates.has_value();
@@ -96,6 +97,15 @@ class ScanCursor : public Cursor {
     first_.reset();
   }
   void WantTop(const TopRows& top) override { top_ = top; }
+  bool SkipFirst(int64_t rows) override {
+    // Fetching fewer rows costs less than the request that skips them.
+    constexpr int64_t kRowsMin = 100;
+    const bool gives_each_entry =
+        node_.filter == nullptr && ReadsRangesOnly(node_) && except_ == nullptr;
+    if (rows < kRowsMin || opened_ || source_.direct() || !gives_each_entry) return false;
+    source_.SkipFirst(rows);
+    return true;
+  }
   // Mirrors ReadPage.
   void ListFirstRead(std::vector<kv::ExpectedRead>* reads) override {
     if (opened_ || node_.search.has_value() || node_.lock.strength != kv::LockStrength::kNone)

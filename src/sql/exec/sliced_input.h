@@ -40,6 +40,7 @@ class SlicedInput {
 
   void Want(int64_t rows) { input_->Want(rows); }
   void WantTop(const TopRows& top) { input_->WantTop(top); }
+  bool SkipFirst(int64_t rows) { return input_->SkipFirst(rows); }
   void ListFirstRead(std::vector<kv::ExpectedRead>* reads) { input_->ListFirstRead(reads); }
   void Close() { input_->Close(); }
   // Replaces `out` by at most `rows` rows, and at least one; false: there are none left.

@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/optimizer/correlation.h"
 #include "sql/optimizer/cost.h"
 #include "sql/optimizer/nearest_selection.h"
 #include "sql/optimizer/physical_builder.h"
@@ -23,6 +24,16 @@ double RowsWanted(const LogicalLimit& node) {
     return e->value.is_null() ? 0.0 : static_cast<double>(std::max<int64_t>(e->value.as_int(), 0));
   };
   return IsNullConstant(*node.limit) ? 0 : std::max(count(node.limit) + count(node.offset), 1.0);
+}
+
+// The rows of the OFFSET, if the limit reads a scan that can skip them (Cursor::SkipFirst).
+double RowsSkippedByScan(const LogicalLimit& node) {
+  if (node.offset == nullptr || !IsConstant(*node.offset) || node.offset->value.is_null()) return 0;
+  const LogicalNode* below = node.inputs[0].get();
+  while (below->kind == LogicalKind::kProject) below = below->inputs[0].get();
+  const bool skips = below->kind == LogicalKind::kScan &&
+                     As<LogicalScan>(*below).table->tree == nullptr && IsRepeatable(node);
+  return skips ? static_cast<double>(std::max<int64_t>(node.offset->value.as_int(), 0)) : 0;
 }
 
 }  // namespace
@@ -69,6 +80,7 @@ BuiltNode PhysicalBuilder::BuildLimit(const LogicalLimit& node, const Demand& de
   Demand below = demand;
   if (sorts) below = {.order = node.keys};
   below.rows = RowsWanted(node);
+  below.skipped = RowsSkippedByScan(node);
   // Programs rely on a limit without an order taking the first branch of a union first.
   if (!Enabled("UseIndexOrder") || (!sorts && ReadsUnionAll(node))) below.order.clear();
   const bool may_search = sorts && !node.keys[0].descending && !node.keys[0].nulls_first &&

@@ -177,6 +177,7 @@ BuiltNode PhysicalBuilder::BuildScan(const LogicalScan& node, const Demand& dema
   }
   request.use = demand.use;
   request.limit = demand.rows;
+  request.skipped = demand.skipped;
   IndexChoice choice = Enabled("SelectIndex") ? ChooseIndex(request) : FullScan(request);
   std::optional<SearchChoice> search =
       Enabled("SelectIndex") ? ChooseSearch(request, choice) : std::nullopt;

@@ -420,7 +420,12 @@ class IndexChooser {
     const auto part = [&](double rows) {
       return all ? 1 : std::min(factor * rows / choice.rows, 1.0);
     };
-    if (choice.ordered_keys == request_.order.size()) return choice.cost * part(request_.limit);
+    if (choice.ordered_keys == request_.order.size()) {
+      const bool skips = factor == 1 && !choice.points && !Covers(request_, *choice.index);
+      const double saved =
+          skips ? std::min({request_.skipped, choice.rows, choice.rows_read}) * kGetCost : 0;
+      return (choice.cost * part(request_.limit)) - saved;
+    }
     if (request_.use != OrderUse::kSort) return choice.cost + choice.rows * kHashCost;
     if (all) return choice.cost + SortCost(choice.rows);
     if (choice.ordered_keys == 0) return choice.cost + TopCost(choice.rows);

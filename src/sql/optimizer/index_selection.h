@@ -76,7 +76,8 @@ struct IndexRequest {
   std::vector<int> ordinals;      // wanted columns: an index that has them all saves a lookup
   std::vector<OrdinalKey> order;  // empty: any
   OrderUse use = OrderUse::kSort;
-  double limit = 0;  // rows wanted; 0: all
+  double limit = 0;    // rows wanted; 0: all
+  double skipped = 0;  // of those, the first ones, which need not be fetched
   PlanMethods methods;
 };
 

@@ -41,6 +41,7 @@ struct Demand {
   // with a search in an index of vectors (nearest_selection.h). Null: it does not.
   ExprPtr distance = nullptr;
   double nearest_rows = 0;
+  double skipped = 0;  // of `rows`, those that the scan below may skip for an OFFSET
 
   // Whether rows in the order of the first `keys` need no more work.
   bool IsMetBy(size_t keys) const { return keys == order.size(); }

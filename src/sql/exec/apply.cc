@@ -1,11 +1,13 @@
 // Apply: runs its right side anew for each row of the left one: correlated subqueries and LATERAL.
 // If the plan knows how, it reads the answers for a batch of rows, or for all values, at once.
+// Otherwise the right side's scans may still share their first requests (first_pages.h).
 #include <algorithm>
 #include <optional>
 #include <string>
 #include <unordered_map>
 #include <utility>
 
+#include "sql/exec/buffers/first_pages.h"
 #include "sql/exec/buffers/join_table.h"
 #include "sql/exec/buffers/kept_rows.h"
 #include "sql/exec/early_work.h"
@@ -41,6 +43,7 @@ class ApplyCursor : public Cursor {
         CO_RETURN_IF_ERROR(more);
         if (!*more) break;
         next_ = 0;
+        ahead_end_ = 0;
       }
       SqlStatus read = co_await ReadWhole();
       CO_RETURN_IF_ERROR(read);
@@ -59,6 +62,7 @@ class ApplyCursor : public Cursor {
         if (answers != nullptr) co_return co_await AnswerRows(answers.get(), end, out);
         batches_ = false;
       }
+      if (reads_ahead_ && next_ >= ahead_end_) CO_RETURN_IF_ERROR(co_await ReadAhead());
       Row row = batch_.GetRow(next_++);
       SqlStatus applied = co_await ApplyTo(std::move(row));
       CO_RETURN_IF_ERROR(applied);
@@ -232,12 +236,38 @@ class ApplyCursor : public Cursor {
     return rows->AddInMemory(std::move(row), &charges_);
   }
 
-  Task<SqlStatus> ReadRight(const Row& left, KeptRows* rows) {
+  void Bind(const Row& left) {
     for (const ApplyNode::Binding& binding : node_.bindings) {
       context_->eval->exec_params[static_cast<size_t>(binding.exec_param)] =
           left[static_cast<size_t>(binding.slot)];
-      RenewCtes(binding.exec_param, context_);
     }
+  }
+
+  // Reads the first pages for the rows from next_ on. If few are wanted, that is for few at first.
+  Task<SqlStatus> ReadAhead() {
+    size_t rows = batch_.rows() - next_;
+    if (wanted_ > 0) rows = std::min(rows, static_cast<size_t>(std::max(wanted_, runs_)));
+    if (rows < 2) co_return SqlStatus();
+    if (first_pages_ == nullptr) {
+      Bind(batch_.GetRow(next_));
+      first_pages_ = FirstPages::Of(node_, context_);
+      reads_ahead_ = first_pages_ != nullptr;
+      if (!reads_ahead_) co_return SqlStatus();
+    }
+    ahead_end_ = next_ + std::min(rows, first_pages_->rows_max());
+    for (size_t i = next_; i < ahead_end_; ++i) {
+      const Row left = batch_.GetRow(i);
+      if (!IsWanted(left) || (node_.remember && answers_.contains(ValuesOf(left)))) continue;
+      Bind(left);
+      first_pages_->List();
+    }
+    co_return co_await first_pages_->Read();
+  }
+
+  Task<SqlStatus> ReadRight(const Row& left, KeptRows* rows) {
+    Bind(left);
+    for (const ApplyNode::Binding& binding : node_.bindings)
+      RenewCtes(binding.exec_param, context_);
     ++runs_;
     const CursorPtr right = OpenNode(*node_.inputs[1], context_);
     right->Want(RowsThatDecide(node_.mode));
@@ -338,6 +368,12 @@ class ApplyCursor : public Cursor {
   bool tried_whole_ = false;
   Answers whole_;
   bool batches_ = node_.batched != nullptr;
+  // Reading ahead evaluates a guard twice.
+  bool reads_ahead_ =
+      node_.reads_ahead && (is_join() || node_.condition == nullptr ||
+                            VolatilityOf(*node_.condition) != Volatility::kVolatile);
+  std::shared_ptr<FirstPages> first_pages_;
+  size_t ahead_end_ = 0;  // of batch_: the rows that it has read for
   int64_t wanted_ = 0;
   BatchKeys keys_{node_.left_keys, context_->eval};
   std::optional<Datum> nothing_;  // the answer for what it does not have

@@ -41,6 +41,7 @@ class VirtualRows;  // sql/catalog/virtual/virtual_rows.h
 class ChangeQueue;  // change_queue.h
 class CteBuffer;
 class DistanceCutoff;  // distance_cutoff.h
+class FirstPages;      // first_pages.h
 class OpenWriters;     // open_writers.h
 class RoutineHost;     // routines.h
 class HostCallSource;
@@ -69,6 +70,8 @@ struct SharedOperatorState {
   std::map<int, std::shared_ptr<const WorkTable>> work_tables;
   // The cutoff of each top-N that is reading from searches for vectors.
   std::map<const TopNNode*, std::shared_ptr<const DistanceCutoff>> distance_cutoffs;
+  // What an Apply has read ahead for the scans of its right side.
+  std::map<const ScanNode*, std::weak_ptr<FirstPages>> first_pages;
   // What the statement's parts and cascades share for statement triggers, by table and event.
   std::map<std::pair<DescriptorId, char>, std::shared_ptr<TriggeredChange>> triggered;
   // What the statement's common table expressions have given so far, by their number.

@@ -18,6 +18,7 @@
 #include "kv/api/limits.h"
 #include "sql/catalog/catalog.h"
 #include "sql/exec/batch_size.h"
+#include "sql/exec/buffers/first_pages.h"
 #include "sql/exec/measured.h"
 #include "sql/exec/paced.h"
 #include "sql/exec/pushdown/expr_codec.h"
@@ -64,6 +65,7 @@ class ScanCursor : public Cursor {
       CO_RETURN_IF_ERROR(spans);
       spans_ = *std::move(spans);
       if (source_.has_to_skip()) CO_RETURN_IF_ERROR(co_await source_.Skip(&spans_, node_.reverse));
+      BeginPageReadAhead();
       if (node_.search.has_value()) {
         CO_ASSIGN_OR_RETURN(auto candidates, co_await FindCandidates(&node_, context_));
         points_ = candidates.has_value();
@@ -103,6 +105,7 @@ class ScanCursor : public Cursor {
     const bool gives_each_entry =
         node_.filter == nullptr && ReadsRangesOnly(node_) && except_ == nullptr;
     if (rows < kRowsMin || opened_ || source_.direct() || !gives_each_entry) return false;
+    if (context_->shared.first_pages.contains(&node_)) return false;
     source_.SkipFirst(rows);
     return true;
   }
@@ -114,6 +117,7 @@ class ScanCursor : public Cursor {
     if (!spans.has_value() || spans->empty()) return;
     opened_ = true;
     spans_ = *std::move(spans);
+    if (BeginPageReadAhead()) return;
     if (!points_ && may_push_down_ && IsLongByNow()) PushDown();
     if (points_) {
       reads->push_back(source_.ReadOfGet(NextKeys()));
@@ -282,6 +286,16 @@ class ScanCursor : public Cursor {
   bool ReadsAhead() const {
     return next_span_ + 1 < spans_.size() && wanted_ == 0 && node_.limit_hint == 0 &&
            node_.first_of == 0 && node_.lock.wait != kv::WaitPolicy::kSkip;
+  }
+
+  // Returns whether an Apply above has read the first page already.
+  bool BeginPageReadAhead() {
+    if (except_ != nullptr) return false;
+    std::optional<RowSource::Page> page = FirstPages::Take(node_, spans_, *context_);
+    if (!page.has_value()) return false;
+    next_span_ = 1;
+    BeginPage(*std::move(page), /*to_lock=*/false);
+    return true;
   }
 
   // `to_lock`: its rows were not locked as they were read.

@@ -238,6 +238,8 @@ BuiltNode PhysicalBuilder::Applied(const LogicalApply& node, BuiltNode left, dou
       });
   const bool repeatable = IsRepeatable(*node.inputs[1]);
   out->remember = !out->bindings.empty() && comparable && repeatable;
+  out->reads_ahead =
+      !out->bindings.empty() && repeatable && statement_.read_only && Enabled("AnswerAtOnce");
   out->runs_once = out->bindings.empty() && (repeatable || !node.correlated);
   EstimateCost(left.node.get());
   EstimateCost(right.node.get());

@@ -389,9 +389,10 @@ struct ApplyNode final : PhysicalNodeOf<PhysicalKind::kApply> {
   ExprPtr condition;
   bool runs_once = false;
   bool remember = false;
-  PhysicalPtr whole;    // kScalar, kExists; null: none
-  ExprList left_keys;   // over the left input's slots
-  ExprList right_keys;  // over those of `whole`
+  bool reads_ahead = false;  // the right side's scans may be read for many left rows at once
+  PhysicalPtr whole;         // kScalar, kExists; null: none
+  ExprList left_keys;        // over the left input's slots
+  ExprList right_keys;       // over those of `whole`
   int64_t runs_alone = 0;
   PhysicalPtr batched;  // null: none
   int work_table = 0;

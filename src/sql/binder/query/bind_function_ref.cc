@@ -5,6 +5,7 @@
 
 #include "sql/binder/expr/bind_json.h"
 #include "sql/binder/expr/declared_types.h"
+#include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/query/function_columns.h"
 #include "sql/binder/query_binder.h"
@@ -35,6 +36,7 @@ struct FromCall {
   bool may_grow = false;              // its row type may get more columns
   // The composite or row type whose fields they are; 0 if the call does not tell which.
   std::optional<DescriptorId> row_type = {};
+  DescriptorId unchecked_domain = 0;  // see RoutineResult
 };
 
 // The row type that a query names, as the last argument of functions that ask for it.
@@ -288,6 +290,7 @@ class FromCalls {
     }
     if (all != nullptr && result.is_row) NoteRows(*all, call->routine.oid, &out);
     out.plain_value = !result.is_row;
+    if (out.plain_value) out.unchecked_domain = result.unchecked_domain;
     out.is_read_as_named = result.is_open;
     out.named_by_alias = out.plain_value && result.fields[0].name.empty();
     if (result.is_open) {
@@ -363,6 +366,28 @@ std::vector<NameLog::AliasedRow> AliasedRowsOf(const ast::Names& written,
     if (next != written.end() && *next == kEndOfRowAlias) ++next;
   }
   return rows;
+}
+
+// Coerces the polymorphic results among the plan's columns to the domains of their arguments.
+SqlStatus CheckPolymorphicResults(const std::vector<FromCall>& calls, BindContext* context,
+                                  LogicalPtr* plan) {
+  if (std::ranges::none_of(calls, &FromCall::unchecked_domain)) return {};
+  auto project = std::make_unique<LogicalProject>();
+  project->columns = (*plan)->columns;
+  for (const ColumnId id : project->columns) project->exprs.push_back(context->columns.Ref(id));
+  size_t next = 0;
+  for (const FromCall& call : calls) {
+    const size_t at = std::exchange(next, next + call.names.size());
+    if (call.unchecked_domain == 0) continue;
+    ExprPtr& value = project->exprs[at];
+    const DeclaredType type{value->type, call.unchecked_domain};
+    ASSIGN_OR_RETURN(value, CoerceToDomain(*context, value, type));
+    project->columns[at] =
+        context->columns.Add(ColumnOfType(call.names[0], DeclaredTypeOf(*value)));
+  }
+  project->inputs.push_back(std::move(*plan));
+  *plan = std::move(project);
+  return {};
 }
 
 SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall>& calls,
@@ -441,6 +466,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   scan->alias = table;
   BoundQuery rows{std::move(scan), std::move(names)};
   RETURN_IF_ERROR(CheckFieldsOfColumns(&context_, unchecked, &rows.plan));
+  RETURN_IF_ERROR(CheckPolymorphicResults(calls, &context_, &rows.plan));
   // In the text of earlier releases, such a row is one column.
   if (calls.size() == 1 && calls[0].plain_value && !is_procedure &&
       !ref.members[0].call->is_stored) {

@@ -208,6 +208,25 @@ SqlResult<ExprList> PlaceArguments(BindContext& context, const ExprList& args,
   return values;
 }
 
+// Only the caller knows the domain of a polymorphic result.
+SqlResult<ExprPtr> CheckedPolymorphicResult(BindContext& context, const CallCandidate& found,
+                                            const ExprList& args, bool in_from, ExprPtr result) {
+  const Routine& routine = *found.routine;
+  const bool checks =
+      !context.mode.prints() && !context.mode.in_stored_text && context.names == nullptr;
+  const DescriptorId domain = PolymorphicDomain(context, found.types, routine.result.id, args);
+  if (!checks || domain == 0) return result;
+  // FROM takes such columns from the bare call.
+  const bool has_columns = routine.returns_set || IsComposite(result->type.id) ||
+                           std::ranges::any_of(routine.parameters, IsOutput);
+  if (in_from && has_columns) {
+    context.routine_results[routine.oid].unchecked_domain = domain;
+    return result;
+  }
+  const DeclaredType type{result->type, domain};
+  return CoerceToDomain(context, std::move(result), type);
+}
+
 }  // namespace
 
 SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const ExprList& args) {
@@ -264,13 +283,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   ASSIGN_OR_RETURN(ExprPtr result,
                    MakeRoutine(found.all, *found.routine, type, std::move(values), call.position));
   if (found.routine->has_standard_body()) result = WithCollationOfArguments(result, args);
-  // Only the caller knows the domain of a polymorphic result.
-  const bool checks = !context_.mode.prints() && !context_.mode.in_stored_text &&
-                      context_.names == nullptr && !options_.in_from && !found.routine->returns_set;
-  const DescriptorId domain =
-      PolymorphicDomain(context_, found.types, found.routine->result.id, args);
-  if (!checks || domain == 0) return result;
-  return CoerceToDomain(context_, std::move(result), {type, domain});
+  return CheckedPolymorphicResult(context_, found, args, options_.in_from, std::move(result));
 }
 
 SqlResult<ExprPtr> ExprBinder::CallStored(const StoredSql& stored, ExprList args, int position) {

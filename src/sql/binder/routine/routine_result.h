@@ -32,6 +32,8 @@ struct RoutineResult {
   // A record whose fields only who calls can tell; then `fields` is empty.
   bool is_open = false;
   std::vector<RoutineField> fields;
+  // The domain against which FROM has yet to check the last call's polymorphic result.
+  DescriptorId unchecked_domain = 0;
 };
 
 // `view` may say that it has to load the relation whose rows they are.

@@ -47,7 +47,8 @@ SqlResult<RoutineTypeFound> TypeOf(const ast::RoutineType& written, CatalogView*
     ASSIGN_OR_RETURN(const Relation relation,
                      view->FindRelation("", schema, names[names.size() - 2]));
     for (const RoutineField& field : FieldsOf(relation)) {
-      if (field.name == names.back()) return RoutineTypeFound{Type{Uncollated(field.type.id)}};
+      if (field.name == names.back())
+        return RoutineTypeFound{Type{Uncollated(field.type.id)}, field.domain};
     }
     return errors::UndefinedColumnOfRelation(names.back(), NameOf(relation));
   }

@@ -337,6 +337,50 @@ class BothWaysTest(Dumps):
         self.check_each_restores_the_dumps_of_both(EXTENSIONS, DROP_EXTENSIONS, "TABLE compared ORDER BY 1")
 
     @steno_only
+    def test_extensions_outside_views(self) -> None:
+        self.check_each_restores_the_dumps_of_both(
+            """CREATE SCHEMA one; CREATE SCHEMA two; CREATE EXTENSION citext;
+            CREATE EXTENSION hstore SCHEMA one; CREATE EXTENSION ltree SCHEMA two;
+            SET search_path = public, one, two;
+            CREATE TABLE t (a citext, b citext, n int GENERATED ALWAYS AS (strpos(a, b)) STORED,
+              h hstore, i hstore, l ltree, m ltree, CHECK (h @> i), CHECK (l @> m));
+            CREATE FUNCTION same(a citext, b citext) RETURNS bool RETURN a = b;""",
+            "DROP TABLE t; DROP FUNCTION same; DROP EXTENSION citext, hstore, ltree; DROP SCHEMA one, two;",
+            "INSERT INTO t (a, b) VALUES ('abc', 'B') RETURNING n, same(a, 'ABC')")
+
+    @steno_only
+    def test_columns_that_were_added_later(self) -> None:
+        self.check_each_restores_the_dumps_of_both(
+            """CREATE TABLE a (id int); CREATE TABLE b (x int); CREATE TABLE c (id int);
+            CREATE VIEW v AS SELECT x FROM a CROSS JOIN b JOIN c USING (id);
+            CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT y FROM b AS q (y); END;
+            ALTER TABLE b ADD id int, ADD y int;
+            INSERT INTO a VALUES (1); INSERT INTO b VALUES (2, 3, 4); INSERT INTO c VALUES (1);""",
+            "DROP VIEW v; DROP FUNCTION f; DROP TABLE a, b, c;", "SELECT x, f() FROM v")
+
+    @steno_only
+    def test_calls_and_casts_in_views(self) -> None:
+        self.check_each_restores_the_dumps_of_both(
+            """CREATE DOMAIN d AS int; CREATE TABLE t (n d, j json); INSERT INTO t VALUES (1, '{"n": 3}');
+            CREATE FUNCTION f(a int DEFAULT 1, b int DEFAULT 2) RETURNS int
+            LANGUAGE sql AS 'SELECT a * 10 + b';
+            CREATE VIEW v AS SELECT n::int, f(b => 5), (json_populate_record(NULL::t, j)).n AS m FROM t;""",
+            "DROP VIEW v; DROP FUNCTION f; DROP TABLE t; DROP DOMAIN d;",
+            """CREATE OR REPLACE FUNCTION f(a int DEFAULT 7, b int DEFAULT 2) RETURNS int LANGUAGE sql
+            AS 'SELECT a * 10 + b'; SELECT pg_typeof(n), f, m FROM v""")
+
+    @steno_only
+    def test_bodies_that_need_later_objects(self) -> None:
+        self.check_each_restores_the_dumps_of_both(
+            """CREATE TABLE t (id int PRIMARY KEY, a int); INSERT INTO t VALUES (1, 2);
+            CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT a FROM t GROUP BY id; END;
+            CREATE VIEW v AS SELECT 1 AS a;
+            CREATE FUNCTION skip() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
+            CREATE TRIGGER skip INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION skip();
+            CREATE FUNCTION g() RETURNS void BEGIN ATOMIC INSERT INTO v VALUES (1); END;""",
+            "DROP FUNCTION f, g; DROP VIEW v; DROP FUNCTION skip; DROP TABLE t;", "SELECT f(), g()")
+
+    @steno_only
     def test_aggregates_and_types(self) -> None:
         self.check_each_restores_the_dumps_of_both(TYPES, DROP_TYPES, TYPES_QUESTIONS)
 

@@ -10,6 +10,7 @@
 #include "base/status_macros.h"
 #include "base/utf8.h"
 #include "kv/api/keys.h"
+#include "sql/catalog/describe/definition_texts.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
 #include "sql/catalog/describe/type_names.h"
@@ -21,6 +22,7 @@
 #include "sql/catalog/upgrade/pattern_users.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/catalog/virtual/virtual_table.h"
+#include "sql/deparse/view_texts.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
@@ -53,11 +55,6 @@ std::string_view FromUsingOn(std::string_view definition) {
 sql::TablePtr WithCurrentSpellings(sql::TablePtr table) {
   sql::WordBoundaryRespeller respeller;
   return sql::AsTable(sql::VisitReferences(sql::Relation(std::move(table)), &respeller));
-}
-
-// The backup's catalog would print the old names of the table's sequences.
-std::string ShownDefinition(const std::string& text, const sql::RegNames& names) {
-  return sql::ShownSql(sql::WithExtensionNames(text, names), names);
 }
 
 void AppendCopyField(std::string_view text, std::string* out) {
@@ -125,7 +122,8 @@ class TableDefinition::Names final : public sql::RegNames {
       : changes_(std::move(changes)),
         in_use_(std::move(in_use)),
         session_(database),
-        catalog_(sql::MakeSystemCatalog(catalog, &session_)) {
+        catalog_(sql::MakeSystemCatalog(catalog, &session_)),
+        texts_(catalog, this, &sql::MakeQueryTexts) {
     for (const sql::TablePtr& table : catalog->tables)
       row_types_[table->id] = sql::RowTypeOf(table);
     for (const sql::ViewPtr& view : catalog->views) row_types_[view->id] = sql::RowTypeOf(view);
@@ -137,6 +135,7 @@ class TableDefinition::Names final : public sql::RegNames {
   }
   void Rename(uint32_t oid, std::string name) { renamed_[oid] = std::move(name); }
   const sql::SystemCatalog& catalog() const { return *catalog_; }
+  const sql::DefinitionTexts& texts() const { return texts_; }
   // Returns the column as it is created.
   sql::ColumnDescriptor Retyped(sql::ColumnDescriptor column) const {
     const auto changed = changes_.columns.find(column.name);
@@ -176,6 +175,7 @@ class TableDefinition::Names final : public sql::RegNames {
   std::set<std::string> in_use_;
   sql::NoSession session_;
   const std::unique_ptr<sql::SystemCatalog> catalog_;
+  const sql::DefinitionTexts texts_;
   std::map<uint32_t, std::string> renamed_;
   std::map<sql::DescriptorId, sql::TypePtr> row_types_;  // by relation
 };
@@ -287,7 +287,7 @@ std::string TableDefinition::ColumnText(const sql::ColumnDescriptor& column) con
       out += " COLLATE " + QuoteIdentifier(name->first) + "." + QuoteIdentifier(name->second);
     }
   }
-  const std::string expression = sql::ShownSql(column.default_expr, *names_);
+  const std::string expression = names_->texts().Default(column, *table_);
   if (column.identity != 0) {
     const auto sequence = std::ranges::find(catalog_->sequences, column.identity_sequence,
                                             [](const sql::SequencePtr& s) { return s->id; });
@@ -371,7 +371,7 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   for (size_t i = 0; i < table_->columns.size(); ++i) {
     sql::ColumnDescriptor column = names_->Retyped(table_->columns[i]);
     if (column.hidden || column.state != sql::ElementState::kPublic) continue;
-    const std::string value = sql::ShownSql(column.default_expr, *names_);
+    const std::string value = names_->texts().Default(column, *table_);
     if (column.identity == 0 && !column.computed && UsesOwnIdentity(value)) {
       later.push_back(fmt::format("ALTER {} SET DEFAULT {}", QuoteIdentifier(column.name), value));
       column.default_expr.clear();
@@ -386,8 +386,8 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
   for (const sql::ConstraintDescriptor& constraint : shown.constraints) {
     if (constraint.kind == sql::ConstraintDescriptor::Kind::kForeignKey) continue;
     with_constraint.push_back(constraint.index_id);
-    const std::string text = ShownDefinition(
-        sql::ConstraintDefinitionOf(*catalog_, shown, constraint, false, *names_), *names_);
+    const std::string text =
+        sql::ConstraintDefinitionOf(*catalog_, shown, constraint, false, names_->texts());
     // Under a new name the indexes of constraints need new ones too, which the cluster chooses.
     // But a partition must have its parent's checks under the same names.
     const bool keeps_name =
@@ -407,11 +407,9 @@ void TableDefinition::Describe(const std::string& schema, const std::string& new
     }
   }
   create_table_ = before_.size();
-  before_.push_back(
-      fmt::format("CREATE TABLE {} (\n  {}\n){}", name_, absl::StrJoin(parts, ",\n  "),
-                  table_->is_partitioned()
-                      ? " PARTITION BY " + sql::ShownSql(sql::PartitionKeyText(*table_), *names_)
-                      : ""));
+  before_.push_back(fmt::format(
+      "CREATE TABLE {} (\n  {}\n){}", name_, absl::StrJoin(parts, ",\n  "),
+      table_->is_partitioned() ? " PARTITION BY " + names_->texts().PartitionKey(shown) : ""));
   for (const std::string& action : later) before_.push_back("ALTER TABLE " + name_ + " " + action);
   AddIndexes(shown, with_constraint, renamed);
   AddOptions();
@@ -430,9 +428,7 @@ void TableDefinition::AddIndexes(const sql::TableDescriptor& shown,
                      std::ranges::count(with_constraint, index.id) == 0;
     if (!own || !sql::IsShown(shown, index)) continue;
     const std::string text =
-        ShownDefinition(sql::IndexDefinitionOf(*catalog_, shown, index, 0, false,
-                                               sql::ExtensionPrefix("vector", *names_)),
-                        *names_);
+        sql::IndexDefinitionOf(*catalog_, shown, index, 0, false, names_->texts());
     before_.push_back(fmt::format("CREATE {}INDEX {}ON {}{}", index.unique ? "UNIQUE " : "",
                                   renamed ? "" : QuoteIdentifier(index.name) + " ", name_,
                                   FromUsingOn(text)));

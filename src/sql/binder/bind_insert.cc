@@ -16,6 +16,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/expr/collate.h"
 
 namespace steno::sql {
@@ -119,7 +120,7 @@ class InsertBinder {
 
   // The arbiter is bound in a context of its own, which notes no names.
   SqlStatus NoteArbiterNames(const ast::Expr& e) {
-    if (context_.names == nullptr) return {};
+    if (context_.names == nullptr && context_.log == nullptr) return {};
     Scope scope;
     target_.AddToScope(&context_, AddRowColumns(&context_, *table_, node_->alias), &scope);
     Pending pending;
@@ -307,6 +308,8 @@ class InsertBinder {
           ASSIGN_OR_RETURN(value, binder->Bind(*row[i].written));
         }
         ASSIGN_OR_RETURN(value, Assigned(binder, exprs, std::move(value)));
+        if (context_.log != nullptr && !IsPart(i))
+          context_.log->NoteAssigned(*row[i].written, value);
       }
       exprs.push_back(std::move(value));
     }

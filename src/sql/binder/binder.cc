@@ -31,6 +31,8 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   context.parameters.are_literals = options.parameters_are_literals;
   context.parameters.open_are_text = options.open_parameters_are_text;
   context.names = options.names;
+  context.log = options.log;
+  if (options.log != nullptr) context.mode = {TextMode::Purpose::kInspect, /*in_stored_text=*/true};
   context.field_search = options.field_search;
   if (context.field_search != nullptr) context.field_search->calls.clear();
   context.variables = options.variables;

@@ -13,6 +13,7 @@
 namespace steno::sql {
 
 struct NameLog;       // name_log.h
+struct QueryLog;      // query_log.h
 class VariableNames;  // variables.h
 
 struct FieldSearch;  // stored/field_search.h
@@ -28,6 +29,7 @@ struct BindOptions {
   bool parameters_are_literals = false;
   // Gets what the names in the tree stand for, unless null.
   NameLog* names = nullptr;
+  QueryLog* log = nullptr;  // unless null, a stored statement is bound only to be printed
   FieldSearch* field_search = nullptr;  // gets the uses of a field, unless null
   // What names may stand for beside columns; null: nothing.
   VariableNames* variables = nullptr;

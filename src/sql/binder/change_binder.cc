@@ -13,6 +13,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
@@ -165,8 +166,18 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
   return target;
 }
 
-void NoteTarget(NameLog* names, const ast::QualifiedName& name, const std::string& alias,
+// A dump creates a standard body before the INSTEAD OF triggers that it writes through.
+bool IsWrittenByTriggers(const BindContext* context, const ast::QualifiedName& name,
+                         const ViewDescriptor& view, std::string_view what) {
+  if (HasInsteadOf(view, what)) return true;
+  const bool in_standard_body = context->names != nullptr || name.schema == kByIdSchema;
+  return !context->will_run && in_standard_body && !view.updatable;
+}
+
+void NoteTarget(BindContext* context, const ast::QualifiedName& name, const std::string& alias,
                 const Relation& relation) {
+  if (context->log != nullptr) context->log->targets[&name] = {IdOf(relation), NameOf(relation)};
+  NameLog* const names = context->names;
   if (names == nullptr) return;
   const std::vector<uint32_t> columns = ColumnNumbersOf(relation);
   names->targets.push_back(
@@ -186,8 +197,9 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   if (AsSequence(*relation) != nullptr) {
     return errors::Make(sqlstate::kWrongObjectType, "cannot change sequence \"" + name.name + "\"");
   }
-  NoteTarget(context->names, name, alias, *relation);
-  if (const ViewPtr view = AsView(*relation); view != nullptr && HasInsteadOf(*view, what)) {
+  NoteTarget(context, name, alias, *relation);
+  if (const ViewPtr view = AsView(*relation);
+      view != nullptr && IsWrittenByTriggers(context, name, *view, what)) {
     return BindTriggered(context, queries, name, alias, *view, what);
   }
   ChangeTarget target;
@@ -553,7 +565,9 @@ SqlResult<ExprPtr> BindAssigned(BindContext* context, ExprBinder* binder, const 
     ASSIGN_OR_RETURN(bound, binder->Bind(value));
   }
   if (whole != nullptr) return binder->AssignPart(std::move(whole), target, std::move(bound));
-  return AssignmentCast(*context, std::move(bound), column.name, column.type);
+  ASSIGN_OR_RETURN(bound, AssignmentCast(*context, std::move(bound), column.name, column.type));
+  if (context->log != nullptr) context->log->NoteAssigned(value, bound);
+  return bound;
 }
 
 // Comes last, because a domain is checked after all parts of a column have been assigned.

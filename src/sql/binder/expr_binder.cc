@@ -377,7 +377,8 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
        ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
-    if (context_.log != nullptr || domain == nullptr) return array;
+    if (domain == nullptr) return array;
+    if (context_.log != nullptr) return context_.log->NoteDomain(e, domain->id, array);
     return CastToDomain(context_, array, *domain);
   }
   const bool vector = type.id == TypeId::kOidVector || type.id == TypeId::kInt2Vector;
@@ -395,6 +396,8 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
       !context_.mode.prints() && context_.names == nullptr && context_.log == nullptr;
   if (only_runs && domain != nullptr && operand->domain == domain->id)
     return CoerceToDomain(context_, std::move(operand), {type, domain->id});
+  if (context_.log != nullptr && domain == nullptr && operand->domain != 0 && operand->type == type)
+    return context_.log->NoteDomain(e, 0, operand);
   ASSIGN_OR_RETURN(ExprPtr value,
                    ApplyUserCast(context_, operand, type, CastContext::kExplicit, &e));
   if (value == nullptr) {

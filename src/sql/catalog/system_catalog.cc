@@ -9,6 +9,7 @@
 #include "sql/catalog/access/database_owner.h"
 #include "sql/catalog/access/languages.h"
 #include "sql/catalog/describe/definition_names.h"
+#include "sql/catalog/describe/definition_texts.h"
 #include "sql/catalog/describe/object_identity.h"
 #include "sql/catalog/describe/relation_facts.h"
 #include "sql/catalog/describe/relation_name.h"
@@ -27,10 +28,10 @@
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
+#include "sql/types/own_types.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -157,31 +158,31 @@ class SnapshotCatalog final : public SystemCatalog {
     const auto it = index_->indexes.find(index_oid);
     if (it == index_->indexes.end()) return std::nullopt;
     const auto& [table, index] = it->second;
-    return Shown(IndexDefinitionOf(snapshot_, *table, *index, column, pretty,
-                                   ExtensionPrefix("vector", *this),
-                                   pretty && IsVisible(table->id)));
+    return IndexDefinitionOf(snapshot_, *table, *index, column, pretty, texts(),
+                             pretty && IsVisible(table->id));
   }
 
   std::optional<std::string> ConstraintDefinition(uint32_t constraint_oid,
                                                   bool pretty) const override {
     const auto it = index_->constraints.find(constraint_oid);
     if (it == index_->constraints.end()) return DomainCheckOrNotNull(constraint_oid, pretty);
-    return Shown(
-        ConstraintDefinitionOf(snapshot_, *it->second.first, *it->second.second, pretty, *this));
+    return ConstraintDefinitionOf(snapshot_, *it->second.first, *it->second.second, pretty,
+                                  texts());
   }
 
   std::optional<std::string> RoutineText(uint32_t oid, RoutinePart part) const override {
     const RoutineDescriptor* const all = FindRoutines(oid);
     if (all == nullptr) return BuiltinRoutineText(oid, part, *this);
-    const Routine routine = WithPrintedBody(snapshot_, *all->Find(oid), *this);
+    const Routine& routine = *all->Find(oid);
     const bool none = (part == RoutinePart::kBody && !routine.has_standard_body()) ||
                       (part == RoutinePart::kResult && routine.procedure);
     if (none) return std::nullopt;
-    return Shown(RoutineTextOf(*all, routine, part, SchemaName(snapshot_, all->schema_id),
-                               [this](TypeId type, DescriptorId row_of) {
-                                 return row_of == 0 ? QualifiedType(type, *this)
-                                                    : RowTypeName(row_of);
-                               }));
+    return RoutineTextOf(*all, routine, part, SchemaName(snapshot_, all->schema_id), texts(),
+                         [this](TypeId type, DescriptorId row_of) {
+                           if (row_of != 0) return RowTypeName(row_of);
+                           return WithOwnNames(QualifiedType(type, *this), *this,
+                                               MarkerContext::kSql);
+                         });
   }
 
   std::optional<std::string> TriggerDefinition(uint32_t oid, bool pretty) const override {
@@ -195,11 +196,11 @@ class SnapshotCatalog final : public SystemCatalog {
         if (!pretty || !IsVisible(IdOf(relation))) {
           name.insert(0, QuoteIdentifier(table.schema) + ".");
         }
-        out = Shown(TriggerTextOf(trigger, relation, name,
-                                  BuiltinTrigger(trigger.function) != nullptr
-                                      ? std::string(RoutineName(*BuiltinTrigger(trigger.function)))
-                                      : NameOfRoutine(trigger.function_oid, false).value_or(""),
-                                  pretty));
+        out = TriggerTextOf(trigger, relation, name,
+                            BuiltinTrigger(trigger.function) != nullptr
+                                ? std::string(RoutineName(*BuiltinTrigger(trigger.function)))
+                                : NameOfRoutine(trigger.function_oid, false).value_or(""),
+                            texts(), pretty);
       }
     };
     const auto relation = index_->triggers.find(oid);
@@ -215,14 +216,14 @@ class SnapshotCatalog final : public SystemCatalog {
     for (const ViewPtr& view : snapshot_.views) {
       if (view->id != oid) continue;
       for (const ViewDescriptor::Column& column : view->columns) columns.push_back(column.name);
-      return QueryText(view->query, columns, pretty);
+      return texts().Query(oid, view->query, columns, pretty);
     }
     const TableDescriptor* const table = FindTableById(snapshot_, oid);
     if (table == nullptr || !table->is_materialized_view()) return std::nullopt;
     for (const ColumnDescriptor& column : table->columns) {
       if (IsShown(column)) columns.push_back(column.name);
     }
-    return QueryText(table->query, columns, pretty);
+    return texts().Query(oid, table->query, columns, pretty);
   }
 
   std::optional<std::string> RuleDefinition(uint32_t oid, bool pretty) const override {
@@ -410,8 +411,15 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   const RelationFacts* relation_facts() const override {
-    if (facts_ == nullptr) facts_ = MakeRelationFacts(&snapshot_, index_.get(), make_texts_);
+    if (facts_ == nullptr)
+      facts_ = MakeRelationFacts(&snapshot_, index_.get(), make_texts_, &texts());
     return facts_.get();
+  }
+
+  const DefinitionTexts* definition_texts() const override { return &texts(); }
+
+  std::optional<std::string> ExpressionText(std::string_view tree, bool pretty) const override {
+    return texts().NodeTree(tree, database_id_, pretty);
   }
 
   std::vector<std::string> CurrentSchemas(bool with_implicit) const override {
@@ -436,12 +444,12 @@ class SnapshotCatalog final : public SystemCatalog {
            lookup_.Find(NameKind::kType, "", info->name)->state == SchemaEntry::State::kStored;
   }
 
-  std::string QueryText(const StoredQuery& query, const std::vector<std::string>& columns,
-                        bool pretty) const {
-    if (texts_ == nullptr && make_texts_ != nullptr) texts_ = make_texts_(&snapshot_);
-    auto text = texts_ == nullptr ? std::nullopt : texts_->TextOf(query, columns, pretty, *this);
-    if (!text.has_value()) return Shown(DefinitionOf(snapshot_, query, *this));
-    return ShownSql(WithExtensionTypes(*text + ";", *this), *this);
+  const DefinitionTexts& texts() const {
+    if (texts_.has_value()) return *texts_;
+    const bool always_qualifies = session_.setting("server_version").value_or("15") < "16";
+    texts_.emplace(&snapshot_, this, make_texts_, always_qualifies);
+    if (make_texts_ != nullptr) texts_->Share(database_id_, lookup_.UsableSchemas(true));
+    return *texts_;
   }
 
   DescriptorId CurrentRole() const {
@@ -541,19 +549,12 @@ class SnapshotCatalog final : public SystemCatalog {
       if (own.type->not_null && NotNullOid(*own.type) == oid) return "NOT NULL";
       for (const TypeDescriptor::Check& check : own.type->checks) {
         if (check.oid != oid) continue;
-        ConstraintDescriptor constraint;
-        constraint.check_expr = check.expr;
-        constraint.validated = check.validated;
-        return Shown(
-            ConstraintDefinitionOf(snapshot_, TableDescriptor(), constraint, pretty, *this));
+        return CheckText(
+            texts().Expression(check.expr, DefinitionPlace::In(*own.type), {.pretty = pretty}),
+            check.validated);
       }
     }
     return NotNullDefinition(snapshot_, oid);
-  }
-
-  // A stored expression with the names that are in it now.
-  std::string Shown(const std::string& text) const {
-    return ShownSql(WithExtensionNames(text, *this), *this);
   }
 
   std::optional<std::string> TypeNameOf(TypeId id) const {
@@ -575,7 +576,7 @@ class SnapshotCatalog final : public SystemCatalog {
   DescriptorId database_id_;
   const FunctionHost& session_;
   const QueryTextsMaker make_texts_;
-  mutable std::unique_ptr<QueryTexts> texts_;  // made when a view is looked at
+  mutable std::optional<DefinitionTexts> texts_;  // made on first use
   mutable std::unique_ptr<RelationFacts> facts_;
   mutable std::map<TypeId, bool> types_with_rivals_;  // see IsHiddenBuiltIn
   const std::shared_ptr<const SnapshotIndex> index_;

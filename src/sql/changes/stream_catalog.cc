@@ -11,11 +11,13 @@
 #include "kv/api/keys.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
+#include "sql/catalog/describe/definition_texts.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/replication/streamed_tables.h"
 #include "sql/catalog/virtual/virtual_table.h"
+#include "sql/deparse/view_texts.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
@@ -192,7 +194,7 @@ class StreamNames final : public RegNames {
   }
 
   const SystemCatalog& Names() const {
-    if (names_ == nullptr) names_ = MakeSystemCatalog(snapshot_, &session_);
+    if (names_ == nullptr) names_ = MakeSystemCatalog(snapshot_, &session_, &MakeQueryTexts);
     return *names_;
   }
 
@@ -277,11 +279,12 @@ std::string StreamCatalog::QuotedTypeName(TypeId type,
   return (visible ? "" : QuoteIdentifier(schema) + ".") + QuoteIdentifier(name);
 }
 
-const RegNames& StreamCatalog::NamesUnder(const std::vector<std::string>& search_path) const {
+std::string StreamCatalog::DefaultText(const ColumnDescriptor& column,
+                                       const std::vector<std::string>& search_path) const {
   std::shared_ptr<const StreamNames>& names = names_by_path_[search_path];
   if (names == nullptr)
     names = std::make_shared<StreamNames>(snapshot_.get(), database_, search_path);
-  return names->Names();
+  return names->Names().definition_texts()->Expression(column.default_expr);
 }
 
 const std::vector<EnumLabel>* StreamCatalog::LabelsOf(TypeId type) const {

@@ -73,8 +73,9 @@ class StreamCatalog final : public OwnTypes {
   std::pair<std::string, std::string> UserTypeName(TypeId type) const;
   // The same as SQL, with the schema unless it is in `search_path`.
   std::string QuotedTypeName(TypeId type, const std::vector<std::string>& search_path) const;
-  // For printing stored SQL.
-  const RegNames& NamesUnder(const std::vector<std::string>& search_path) const;
+  // The column's default as SQL.
+  std::string DefaultText(const ColumnDescriptor& column,
+                          const std::vector<std::string>& search_path) const;
 
   const std::vector<EnumLabel>* LabelsOf(TypeId type) const override;
   const std::vector<TypeField>* FieldsOf(TypeId type) const override;

@@ -9,7 +9,6 @@
 #include "absl/strings/str_split.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/changes/output_plugin.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/json/json.h"
@@ -327,7 +326,7 @@ class Wal2json final : public OutputPlugin {
 
   std::string ShownDefault(const StreamCatalog& catalog, const ColumnDescriptor& column) const {
     if (column.default_expr.empty() || column.computed || !On("include-default")) return "null";
-    return JsonText(ShownSql(column.default_expr, catalog.NamesUnder(options_.search_path)));
+    return JsonText(catalog.DefaultText(column, options_.search_path));
   }
 
   SqlStatus AddRow(const StreamCatalog& catalog, const StreamTable& table, const Row& row, bool key,

@@ -62,8 +62,9 @@ class DeparseRunner final : public datadriven::Runner {
     for (const ViewDescriptor::Column& column : defined->columns) columns.push_back(column.name);
     const TableNames names(&catalog_);
     const auto text = [&](bool pretty) {
-      const SqlResult<std::string> made = catalog_.WithView(
-          &view, [&] { return ViewTextOf(defined->query, columns, pretty, names, &view); });
+      const SqlResult<std::string> made = catalog_.WithView(&view, [&] {
+        return ViewTextOf(defined->query, columns, {.pretty = pretty}, names, &view);
+      });
       return made.has_value() ? *made + "\n" : DescribeError(made.error(), sql);
     };
     const std::string plain = text(false);

@@ -6,41 +6,17 @@
 #include "sql/binder/expr/bind_json.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
+#include "sql/expr/function.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
-#include "sql/parser/tree_walk.h"
 
 namespace steno::sql {
-namespace {
-
-struct ColumnRefCollector : TreeWalk<ColumnRefCollector> {
-  template <typename T>
-  bool Enter(const T& node) {
-    if constexpr (std::same_as<T, ast::ColumnRef>) refs.insert(&node);
-    return true;
-  }
-
-  std::set<const ast::Expr*> refs;
-};
-
-}  // namespace
-
-void QueryPrinter::CollectRefs(const ast::TableRef& ref,
-                               std::vector<const ast::TableRef*>* refs) const {
-  if (ref.kind != ast::TableRefKind::kJoin) {
-    refs->push_back(&ref);
-    return;
-  }
-  CollectRefs(*ast::As<ast::Join>(ref).left, refs);
-  CollectRefs(*ast::As<ast::Join>(ref).right, refs);
-}
 
 void QueryPrinter::NameTables(const TableRefs& from) {
-  std::vector<const ast::TableRef*> refs;
-  for (const ast::TableRefPtr& ref : from) CollectRefs(*ref, &refs);
+  columns_.Assign(from);
   std::map<std::string, int> counts;
   for (const std::string& name : taken_) counts[name] = 0;
-  for (const ast::TableRef* const ref : refs) {
+  for (const ast::TableRef* const ref : MembersOfFrom(from)) {
     const auto member = log_.members.find(ref);
     complete_ = complete_ && member != log_.members.end();
     if (!complete_) return;
@@ -55,9 +31,9 @@ void QueryPrinter::NameTables(const TableRefs& from) {
   }
 }
 
-void QueryPrinter::From(const TableRefs& from) {
+void QueryPrinter::From(const TableRefs& from, std::string_view word) {
   if (from.empty()) return;
-  Clause(" FROM ", 2);
+  Clause(word, 2);
   Lines(from.size(), [&](size_t i) { Table(*from[i]); });
 }
 
@@ -109,31 +85,18 @@ void QueryPrinter::Relation(const ast::TableName& ref) {
 }
 
 void QueryPrinter::Alias(const ast::TableRef& ref, bool always, bool columns, bool typed) {
-  if (always || columns) Add(" ", NameBeforeColumns(aliases_[&ref]));
   const auto member = log_.members.find(&ref);
-  if (!columns || member == log_.members.end()) return;
-  bool first = true;
-  for (const QueryLog::Column& column : member->second.columns) {
-    Add(std::exchange(first, false) ? "(" : ", ", QuoteIdentifier(column.name));
-    if (typed) Add(" ", TypeInExpression(column.type));
+  if (!complete_ || member == log_.members.end()) return;
+  const std::vector<QueryLog::Column>& own = member->second.columns;
+  const ast::Names& names = columns_.Of(ref);
+  columns = columns || !std::ranges::equal(names, own, {}, {}, &QueryLog::Column::name);
+  if (always || columns) Add(" ", QuoteIdentifier(aliases_[&ref]));
+  if (!columns || names.empty()) return;
+  for (size_t i = 0; i < names.size(); ++i) {
+    Add(i == 0 ? "(" : ", ", QuoteIdentifier(names[i]));
+    if (typed) Add(" ", NameOfType(own[i].type));
   }
-  if (!first) out_ += ')';
-}
-
-bool QueryPrinter::IsLateral(const Expr& e) const {
-  return AnyNode(e, [this](const Expr& node) {
-    if (!node.name.starts_with(kWrittenPart)) return false;
-    const Part& part = log_.PartOf(node);
-    if (part.table != nullptr) return here_.contains(part.table);
-    if (part.written->kind == ast::ExprKind::kSubquery) {
-      ColumnRefCollector inner;
-      inner.Look(*part.written);
-      return std::ranges::any_of(log_.parts, [&](const Part& column) {
-        return inner.refs.contains(column.written) && here_.contains(column.table);
-      });
-    }
-    return part.written->kind == ast::ExprKind::kFunctionCall && IsLateral(*part.bound);
-  });
+  out_ += ')';
 }
 
 // Some calls are taken apart when they are bound: their arguments alone are known then.
@@ -144,6 +107,8 @@ void QueryPrinter::Call(const ast::Expr& call) {
   }
   const auto& function = ast::As<ast::FunctionCall>(call);
   const bool arrays = function.name.back() == "unnest";
+  if (const auto all = FindFunctions(function.name.back()); !all.empty() && all[0]->of_extension)
+    out_ += PrefixOf(*all[0]);
   Add(arrays ? "UNNEST" : QuoteIdentifier(function.name.back()), "(");
   for (size_t i = 0; i < function.args.size(); ++i) {
     if (i > 0) out_ += ", ";
@@ -155,11 +120,11 @@ void QueryPrinter::Call(const ast::Expr& call) {
 void QueryPrinter::Function(const ast::FunctionRef& ref) {
   const auto is_lateral = [this](const ast::FunctionRef::Member& member) {
     const auto bound = log_.exprs.find(member.call.get());
-    if (bound != log_.exprs.end()) return IsLateral(*bound->second);
+    if (bound != log_.exprs.end()) return UsesMembers(*bound->second, here_, log_);
     if (member.call->kind != ast::ExprKind::kFunctionCall) return false;
     return std::ranges::any_of(ast::As<ast::FunctionCall>(*member.call).args,
                                [this](const ast::FunctionCall::Argument& argument) {
-                                 return IsLateral(*BoundOf(*argument.value));
+                                 return UsesMembers(*BoundOf(*argument.value), here_, log_);
                                });
   };
   if (ref.lateral || std::ranges::any_of(ref.members, is_lateral)) out_ += "LATERAL ";

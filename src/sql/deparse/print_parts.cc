@@ -1,4 +1,5 @@
 // What stands in expressions and is no expression itself: columns, subqueries, aggregates, windows.
+#include <algorithm>
 #include <utility>
 
 #include "sql/binder/expr/collations.h"
@@ -6,6 +7,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/expr/extension_names.h"
+#include "sql/expr/routine_calls.h"
 #include "sql/expr/sql_json.h"
 #include "sql/parser/parser.h"
 #include "sql/types/extension_types.h"
@@ -37,16 +39,17 @@ ExprPrinter::PartKind QueryPrinter::KindOfPart(const Expr& part) const {
 }
 
 // Stored queries name those that users made by their ids.
-std::string QueryPrinter::CollationIn(const ast::CollateExpr& e) {
-  if (e.collation[0] != kByIdSchema) return QuoteIdentifier(e.collation.back());
-  const SqlResult<FoundCollation> found = FindCollation(e.collation, /*view=*/nullptr);
-  return found.has_value() ? CollationMarker(found->oid, found->rules) : "";
+std::string QueryPrinter::NameOfCollation(const ast::Names& name) const {
+  if (name[0] != kByIdSchema) return QuoteIdentifier(name.back());
+  const SqlResult<FoundCollation> found = FindCollation(name, /*view=*/nullptr);
+  return found.has_value() ? Named(CollationMarker(found->oid, found->rules)) : "";
 }
 
 void QueryPrinter::PrintPart(const Expr& e) {
   const Part& part = log_.PartOf(e);
   switch (part.written->kind) {
     case ast::ExprKind::kColumnRef:
+    case ast::ExprKind::kRow:
       return Column(part, /*whole_type=*/false);
     case ast::ExprKind::kSubquery:
       return Subquery(part);
@@ -57,7 +60,7 @@ void QueryPrinter::PrintPart(const Expr& e) {
       Open();
       const ExprPtr operand = BoundOf(*collate.operand);
       IsConstant(*operand) ? Typed(operand, true) : PrintIn(e, *operand, true);
-      Add(" COLLATE ", CollationIn(collate));
+      Add(" COLLATE ", NameOfCollation(collate.collation));
       return Close();
     }
     case ast::ExprKind::kTypeCast:
@@ -65,6 +68,8 @@ void QueryPrinter::PrintPart(const Expr& e) {
     case ast::ExprKind::kFunctionCall: {
       const auto& call = ast::As<ast::FunctionCall>(*part.written);
       if (part.call.has_value()) return Aggregate(part, call);
+      if (const auto args = log_.arguments.find(&call); args != log_.arguments.end())
+        return CallAsWritten(part, args->second);
       if (part.bound->kind != ExprKind::kColumn) return Print(*part.bound, true);
       out_ += "GROUPING(";
       for (size_t i = 0; i < call.args.size(); ++i) {
@@ -78,13 +83,41 @@ void QueryPrinter::PrintPart(const Expr& e) {
   }
 }
 
+void QueryPrinter::PrintField(const Expr& e) {
+  log_.IsWholeRow(e) ? Column(log_.PartOf(e), /*whole_type=*/true) : Print(e, true);
+}
+
+void QueryPrinter::CallAsWritten(const Part& part, const ExprList& args) {
+  const auto& call = ast::As<ast::FunctionCall>(*part.written);
+  const std::string& name = call.name.back();
+  if (IsRoutineCall(*part.bound)) {
+    out_ += Named(part.bound->name);
+  } else {
+    if (name == "populate_record") out_ += ExtensionPrefix("hstore", names_);
+    out_ += name == "merge_action" ? "MERGE_ACTION" : name;
+  }
+  out_ += '(';
+  for (size_t i = 0; i < args.size(); ++i) {
+    if (i > 0) out_ += ", ";
+    if (call.variadic && i + 1 == args.size()) out_ += "VARIADIC ";
+    if (!call.args[i].name.empty()) Add(QuoteIdentifier(call.args[i].name), " => ");
+    Print(*args[i], true);
+  }
+  out_ += ')';
+}
+
 void QueryPrinter::Column(const Part& part, bool whole_type) {
   const auto alias = aliases_.find(part.table);
-  if (alias != aliases_.end()) Add(QuoteIdentifier(alias->second), ".");
-  if (!part.column.empty()) return Add(QuoteIdentifier(part.column));
-  out_ += '*';
+  const std::string table = QuoteIdentifier(alias != aliases_.end() ? alias->second : part.row);
+  if (!part.column.empty()) {
+    const bool has_table = alias != aliases_.end() || std::ranges::count(taken_, part.row) > 0;
+    if (qualifies_ && has_table) Add(table, ".");
+    return Add(QuoteIdentifier(columns_.Of(part)));
+  }
+  // By itself, t.* would stand for all of its columns.
+  if (whole_type && part.table == nullptr) return Add(table);
+  Add(table, ".*");
   if (!whole_type) return;
-  // By itself it would stand for all of its columns.
   if (part.table->kind != ast::TableRefKind::kTable) return Add("::record");
   const ast::QualifiedName& name = ast::As<ast::TableName>(*part.table).name;
   if (name.schema != kByIdSchema) return Add("::record");
@@ -94,11 +127,13 @@ void QueryPrinter::Column(const Part& part, bool whole_type) {
 
 void QueryPrinter::Domain(const Expr& e, const Part& part) {
   const Expr& value = *part.bound;
-  const bool cast = value.kind == ExprKind::kCast && !value.implicit;
+  const bool cast = value.kind == ExprKind::kCast && !value.implicit && part.domain != 0 &&
+                    !value.name.starts_with(kWrittenPart);
   Open();
   PrintIn(e, cast ? *value.args[0] : value, false);
   Close();
-  Add("::", TypeMarker(TypeId{StoredDomainOf(part.domain)}),
+  if (part.domain == 0) return Add("::", NameOfType(value.type));
+  Add("::", Named(TypeMarker(TypeId{StoredDomainOf(part.domain)})),
       IsDomainArray(part.domain) ? "[]" : "");
 }
 
@@ -173,7 +208,7 @@ void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
       Add(ExtensionPrefix("citext", names_));
   }
   Add(json                           ? std::string(bound.aggregate->name)
-      : own != log_.aggregates.end() ? own->second
+      : own != log_.aggregates.end() ? Named(own->second)
                                      : QuoteIdentifier(call.name.back()),
       "(", call.distinct ? "DISTINCT " : "", call.star ? "*" : "");
   const size_t args = call.within_group ? bound.direct_args() : bound.args.size() - (json ? 2 : 0);

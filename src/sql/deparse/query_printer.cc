@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "sql/binder/query/grouping_sets.h"
-#include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
@@ -43,6 +42,12 @@ bool IsNew(const ExprPtr& key, ExprList* keys) {
   return !known;
 }
 
+std::string LabelOf(const ast::SelectItem& item, size_t i, const QueryPrinter::Heading& heading) {
+  const bool given = heading.names != nullptr && i < heading.names->size();
+  const std::string& name = given ? (*heading.names)[i] : item.label;
+  return name.empty() ? "?column?" : name;
+}
+
 constexpr char kValuesAlias[] = "\"*VALUES*\"";
 
 }  // namespace
@@ -51,11 +56,13 @@ QueryPrinter::Inside::Inside(QueryPrinter* printer)
     : printer_(*printer),
       level_(printer->level_),
       taken_(printer->taken_.size()),
+      qualifies_(std::exchange(printer->qualifies_, true)),
       here_(std::exchange(printer->here_, {})) {}
 
 QueryPrinter::Inside::~Inside() {
   printer_.level_ = level_;
   printer_.taken_.resize(taken_);
+  printer_.qualifies_ = qualifies_;
   printer_.here_ = std::move(here_);
 }
 
@@ -98,10 +105,30 @@ void QueryPrinter::Typed(const ExprPtr& e, bool implicit, Type type) {
   if (value.has_value()) Print(*MakeConstant(wanted, *std::move(value)), implicit);
 }
 
+void QueryPrinter::Untyped(const ExprPtr& e) {
+  if (IsNullConstant(*e) && e->type.id == TypeId::kUnknown) return Add("NULL");
+  Print(*e, false);
+}
+
+void QueryPrinter::Indent() {
+  if (!style_.on_lines) return;
+  level_ += kIndent;
+  out_ += ' ';
+}
+
+void QueryPrinter::Statement(const ast::Statement& statement, const Heading& heading) {
+  complete_ = complete_ && statement.kind == ast::StatementKind::kSelect;
+  if (complete_) Query(*ast::As<ast::SelectStatement>(statement).query, heading);
+}
+
 void QueryPrinter::Query(const ast::Query& query, const Heading& heading) {
   const Inside inside(this);
   if (query.body->kind == ast::QueryBodyKind::kSelect) {
-    NameTables(ast::As<ast::Select>(*query.body).from);
+    const auto& select = ast::As<ast::Select>(*query.body);
+    NameTables(select.from);
+    qualifies_ = heading.always_qualifies || here_.size() != 1;
+    for (size_t i = 0; !qualifies_ && i < select.items.size(); ++i)
+      outputs_.emplace_back(LabelOf(select.items[i], i, heading), BoundOf(*select.items[i].expr));
   }
   if (query.with.has_value()) With(*query.with);
   Body(*query.body, heading);
@@ -109,27 +136,20 @@ void QueryPrinter::Query(const ast::Query& query, const Heading& heading) {
 }
 
 void QueryPrinter::With(const ast::WithClause& with) {
-  level_ += kIndent;
-  out_ += ' ';
+  Indent();
   bool first = true;
   for (const ast::CommonTableExpr& member : with.ctes) {
     Add(!std::exchange(first, false) ? ", " : with.recursive ? "WITH RECURSIVE " : "WITH ");
     Member(member);
   }
+  if (!style_.on_lines) return Add(" ");
   level_ -= kIndent;
   Break("", 0, 0, 0);
 }
 
-std::string QueryPrinter::NameBeforeColumns(const std::string& name) const {
-  const auto functions = FindFunctions(name);
-  const bool reads_as_call =
-      !functions.empty() && !ExtensionPrefix(ExtensionOfFunction(*functions[0]), names_).empty();
-  return reads_as_call ? '"' + name + '"' : QuoteIdentifier(name);
-}
-
 void QueryPrinter::Member(const ast::CommonTableExpr& member) {
   using Materialized = ast::CommonTableExpr::Materialized;
-  out_ += NameBeforeColumns(member.name);
+  out_ += QuoteIdentifier(member.name);
   if (!member.columns.empty()) {
     out_ += '(';
     Names(member.columns);
@@ -141,7 +161,7 @@ void QueryPrinter::Member(const ast::CommonTableExpr& member) {
                                                     : "",
       "(");
   Break("", 0, 0, 0);
-  Query(*ast::As<ast::SelectStatement>(*member.statement).query, {});
+  Statement(*member.statement, {});
   Break("", 0, 0, 0);
   out_ += ')';
   if (member.search.has_value()) {
@@ -168,7 +188,7 @@ void QueryPrinter::CycleMark(const ast::Expr& value) {
   const ExprPtr bound = BoundOf(value);
   const bool is_constant = IsConstant(*bound) && !bound->value.is_null();
   if (is_constant && !IsTrueArray(bound->type.id)) {
-    Add(TypeInExpression(bound->type.id), " ");
+    Add(NameOfType(Type{bound->type.id}), " ");
     const Datum text = Datum::String(TextForMessage(bound->type, bound->value));
     return Print(*MakeConstant(Type{TypeId::kUnknown}, text), false);
   }
@@ -213,7 +233,8 @@ void QueryPrinter::SetOperation(const ast::SetOperation& operation, const Headin
     out_ += '(';
     Break("", kIndent, 0, 0);
   }
-  Side(left, heading);
+  Side(left, {.names = heading.names, .shown = heading.shown});
+  if (!nested && !style_.on_lines) out_ += ' ';
   Break(nested ? ") " : "", nested ? -kIndent : 0, 0, 0);
   Add(kWords[static_cast<int>(operation.op)], operation.all ? "ALL " : "");
   nested = right.kind == ast::QueryBodyKind::kSetOperation;
@@ -244,8 +265,7 @@ void QueryPrinter::Rows(const ast::Values& values) {
 
 // VALUES alone names its columns by itself; under other names it is a table.
 void QueryPrinter::Values(const ast::Values& values, const Heading& heading) {
-  level_ += kIndent;
-  out_ += ' ';
+  Indent();
   const size_t width = values.rows[0].size();
   const auto own_name = [](size_t i) { return "column" + std::to_string(i + 1); };
   bool renamed = false;
@@ -266,11 +286,15 @@ void QueryPrinter::Values(const ast::Values& values, const Heading& heading) {
 }
 
 void QueryPrinter::Select(const ast::Select& select, const Heading& heading) {
-  level_ += kIndent;
-  out_ += " SELECT";
+  Indent();
+  out_ += "SELECT";
   Distinct(select);
   out_ += ' ';
-  Lines(select.items.size(), [&](size_t i) { Item(select, i, heading); });
+  const auto types = log_.types.find(&select);
+  Lines(select.items.size(), [&](size_t i) {
+    Item(select.items[i], i, heading,
+         types == log_.types.end() ? Type{TypeId::kText} : types->second[i]);
+  });
   From(select.from);
   if (select.where != nullptr) {
     Clause(" WHERE ", 1);
@@ -307,8 +331,7 @@ void QueryPrinter::Windows(const ast::Select& select) {
   }
 }
 
-void QueryPrinter::Item(const ast::Select& select, size_t i, const Heading& heading) {
-  const ast::SelectItem& item = select.items[i];
+void QueryPrinter::Item(const ast::SelectItem& item, size_t i, const Heading& heading, Type type) {
   const ExprPtr e = BoundOf(*item.expr);
   // What it is called if nobody says so; a whole row and what is computed have no name.
   std::string own = heading.shown ? "" : "?column?";
@@ -316,19 +339,27 @@ void QueryPrinter::Item(const ast::Select& select, size_t i, const Heading& head
       item.expr->kind == ast::ExprKind::kColumnRef && e->name.starts_with(kWrittenPart);
   if (column) {
     const Part& part = log_.PartOf(*e);
-    own = part.column;
+    own = columns_.Of(part);
     Column(part, /*whole_type=*/true);
+  } else if (heading.leaves_open && e->type.id == TypeId::kUnknown) {
+    Untyped(e);
   } else {
-    const auto types = log_.types.find(&select);
-    Typed(e, true, types == log_.types.end() ? Type{TypeId::kText} : types->second[i]);
+    Typed(e, true, type);
   }
-  const bool given = heading.names != nullptr && i < heading.names->size();
-  const std::string& name = given ? (*heading.names)[i] : item.label;
-  const std::string shown = name.empty() ? "?column?" : name;
+  const std::string shown = LabelOf(item, i, heading);
   if (shown != own) Add(" AS ", QuoteIdentifier(shown));
 }
 
 void QueryPrinter::Key(const ExprPtr& e) {
+  if (!qualifies_ && e->name.starts_with(kWrittenPart) && IsColumn(*e)) {
+    const Part& part = log_.PartOf(*e);
+    qualifies_ = std::ranges::any_of(outputs_, [&](const auto& output) {
+      return output.first == columns_.Of(part) && !Equal(*output.second, *e);
+    });
+    Column(part, /*whole_type=*/false);
+    qualifies_ = false;
+    return;
+  }
   if (IsColumn(*e) || IsConstant(*e)) {
     Typed(e, true);
     // A plain number would name a column.
@@ -451,10 +482,7 @@ void QueryPrinter::Locking(const ast::Query& query) {
   static constexpr std::string_view kStrengths[] = {" FOR UPDATE", " FOR NO KEY UPDATE",
                                                     " FOR SHARE", " FOR KEY SHARE"};
   static constexpr std::string_view kWaits[] = {"", " NOWAIT", " SKIP LOCKED"};
-  std::vector<const ast::TableRef*> refs;
-  for (const ast::TableRefPtr& ref : ast::As<ast::Select>(*query.body).from) {
-    CollectRefs(*ref, &refs);
-  }
+  const auto refs = MembersOfFrom(ast::As<ast::Select>(*query.body).from);
   for (const ast::LockingClause& clause : query.locking) {
     for (const ast::TableRef* const ref : refs) {
       const auto names = [&](const ast::QualifiedName& name) {

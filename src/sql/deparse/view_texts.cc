@@ -1,21 +1,22 @@
 #include "sql/deparse/view_texts.h"
 
+#include <algorithm>
 #include <map>
 #include <utility>
 
 #include "sql/binder/change/view_target.h"
-#include "sql/binder/query_binder.h"
-#include "sql/binder/stored/query_log.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/bind_to_print.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/definitions.h"
-#include "sql/catalog/stored_query.h"
-#include "sql/deparse/query_printer.h"
-#include "sql/expr/stored_relations.h"
-#include "sql/parser/parser.h"
+#include "sql/deparse/definition_printer.h"
 
 namespace steno::sql {
 namespace {
+
+SqlResult<PrintedSql> IfComplete(const QueryPrinter& printer, PrintedSql sql) {
+  if (printer.complete()) return sql;
+  return errors::FeatureNotSupported("the text of this definition is not known");
+}
 
 class SnapshotTexts final : public QueryTexts {
  public:
@@ -24,63 +25,100 @@ class SnapshotTexts final : public QueryTexts {
       for (const auto& one : list) relations_.emplace(one->id, one);
     };
     ForEachRelationList(*snapshot, add);
+    for (const DefinitionPtr& one : snapshot->definitions) {
+      if (one->name == DefinitionKey(DefinitionClass::kCast, "")) casts_[one->database_id] = one;
+    }
   }
 
-  std::optional<std::string> TextOf(const StoredQuery& query,
-                                    const std::vector<std::string>& columns, bool pretty,
-                                    const RegNames& names) override {
-    CatalogView view{CatalogScope{.user = kRootRoleId}};
-    ProvideCasts(query, &view);
-    for (;;) {
-      view.BeginAttempt();
-      SqlResult<std::string> text = ViewTextOf(query, columns, pretty, names, &view);
-      if (text.has_value()) return *std::move(text);
-      if (!IsNeedsLoading(text.error()) || !view.has_needs()) return std::nullopt;
-      Load(&view);
-    }
+  std::optional<PrintedSql> TextOf(const StoredQuery& query,
+                                   const std::vector<std::string>& columns, DefinitionStyle style,
+                                   const RegNames& names) override {
+    return Bound<PrintedSql>(CastsOf(query), [&](CatalogView* view) -> SqlResult<PrintedSql> {
+      ASSIGN_OR_RETURN(const std::string text, ViewTextOf(query, columns, style, names, view));
+      return PrintedSql{text + ";"};
+    });
+  }
+
+  std::optional<PrintedSql> TextOf(const StoredSql& expression, const DefinitionPlace& place,
+                                   DefinitionStyle style, const RegNames& names) override {
+    const TablePtr table = place.owner.has_value() ? AsTable(*place.owner) : nullptr;
+    const DefinitionPtr casts = table == nullptr ? nullptr : CastsIn(table->database_id);
+    return Bound<PrintedSql>(casts, [&](CatalogView* view) -> SqlResult<PrintedSql> {
+      ASSIGN_OR_RETURN(const BoundToPrint bound, BindToPrint(expression, place, view));
+      DefinitionPrinter printer({.pretty = style.pretty, .on_lines = style.on_lines}, &bound,
+                                &names);
+      return IfComplete(printer, printer.Expression(place.kind, style.as_key));
+    });
+  }
+
+  std::optional<PrintedSql> TextOf(const RoutineDescriptor& all, const Routine& routine,
+                                   const RegNames& names) override {
+    const DefinitionPtr casts = CastsIn(all.database_id);
+    return Bound<PrintedSql>(casts, [&](CatalogView* view) -> SqlResult<PrintedSql> {
+      ASSIGN_OR_RETURN(const BoundToPrint bound, BindToPrint(routine, RoutineName(all), view));
+      DefinitionPrinter printer({.on_lines = bound.expression == nullptr}, &bound, &names);
+      return IfComplete(printer, printer.StandardBody(routine, RoutineName(all)));
+    });
   }
 
   bool IsAssignable(const ViewDescriptor& view, size_t column) override {
-    CatalogView catalog{CatalogScope{.user = kRootRoleId}};
-    ProvideCasts(view.query, &catalog);
-    for (;;) {
-      catalog.BeginAttempt();
-      const SqlResult<ViewTarget> target =
-          InspectViewTarget(view, FormatSettings::Default(), &catalog);
-      if (target.has_value())
-        return column < target->columns.size() && target->columns[column].ordinal >= 0;
-      if (!IsNeedsLoading(target.error()) || !catalog.has_needs()) return false;
-      Load(&catalog);
-    }
+    const auto target = Bound<ViewTarget>(CastsOf(view.query), [&](CatalogView* catalog) {
+      return InspectViewTarget(view, FormatSettings::Default(), catalog);
+    });
+    return target.has_value() && column < target->columns.size() &&
+           target->columns[column].ordinal >= 0;
   }
 
   std::set<DescriptorId> TablesGroupedByKeyIn(DescriptorId id) override {
     const Relation& relation = relations_.at(id);
     const StoredQuery& query =
         AsView(relation) != nullptr ? AsView(relation)->query : AsTable(relation)->query;
+    const auto find = [&](CatalogView* view) { return TablesGroupedByKey(query, view); };
+    return Bound<Ids>(CastsOf(query), find).value_or(Ids());
+  }
+
+  std::set<DescriptorId> TablesGroupedByKeyIn(const RoutineDescriptor& all,
+                                              const Routine& routine) override {
+    const auto find = [&](CatalogView* view) {
+      return TablesGroupedByKey(routine, RoutineName(all), view);
+    };
+    return Bound<Ids>(CastsIn(all.database_id), find).value_or(Ids());
+  }
+
+ private:
+  using Ids = std::set<DescriptorId>;
+
+  // Calls `bind` until it has what it needs from the snapshot. Returns nullopt if it fails.
+  // `casts` may be null. No name in a definition stands for an implicit cast.
+  template <typename T, typename Bind>
+  std::optional<T> Bound(const DefinitionPtr& casts, const Bind& bind) const {
     CatalogView view{CatalogScope{.user = kRootRoleId}};
-    ProvideCasts(query, &view);
+    if (casts != nullptr) {
+      CatalogView::Loaded loaded;
+      loaded.relation = casts;
+      view.Provide({std::string(kDatabaseScope), casts->name}, std::move(loaded));
+    }
     for (;;) {
       view.BeginAttempt();
-      SqlResult<std::set<DescriptorId>> tables = TablesGroupedByKey(query, &view);
-      if (tables.has_value()) return *std::move(tables);
-      if (!IsNeedsLoading(tables.error()) || !view.has_needs()) return {};
+      SqlResult<T> result = bind(&view);
+      if (result.has_value()) return *std::move(result);
+      const bool can_load = !view.needed_ids().empty() || !view.needed_names().empty() ||
+                            view.needs_roles() || view.needs_snapshot();
+      if (!IsNeedsLoading(result.error()) || !can_load) return std::nullopt;
       Load(&view);
     }
   }
 
- private:
-  // No name in the text stands for an implicit cast.
-  void ProvideCasts(const StoredQuery& query, CatalogView* view) const {
-    for (const StoredQuery::Use& use : query.uses) {
-      const auto found = relations_.find(use.relation);
-      if (found == relations_.end() ||
-          NameOf(found->second) != DefinitionKey(DefinitionClass::kCast, ""))
-        continue;
-      CatalogView::Loaded loaded;
-      loaded.relation = found->second;
-      view->Provide({std::string(kDatabaseScope), NameOf(found->second)}, std::move(loaded));
+  DefinitionPtr CastsIn(DescriptorId database) const {
+    const auto found = casts_.find(database);
+    return found == casts_.end() ? nullptr : found->second;
+  }
+
+  DefinitionPtr CastsOf(const StoredQuery& query) const {
+    for (const auto& [database, casts] : casts_) {
+      if (std::ranges::count(query.uses, casts->id, &StoredQuery::Use::relation) > 0) return casts;
     }
+    return nullptr;
   }
 
   // Stored queries name everything by its id, but for functions of the system.
@@ -104,29 +142,18 @@ class SnapshotTexts final : public QueryTexts {
 
   const CatalogSnapshot& snapshot_;
   std::map<DescriptorId, Relation> relations_;
+  std::map<DescriptorId, DefinitionPtr> casts_;  // by database
 };
 
 }  // namespace
 
-SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& columns, bool pretty,
-                                  const RegNames& names, CatalogView* view) {
-  ASSIGN_OR_RETURN(const std::string text,
-                   ToBindableText({WithoutOwnAliases(query.text), query.uses}, view));
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, TextOrigin::kInternal));
-  const ast::Query& tree = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
-  QualifyBuiltIns(parsed[0].statement.get());
-  MarkStored(parsed[0].statement.get());
-  QueryLog log;
-  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
-  context.will_run = false;
-  context.log = &log;
-  RETURN_IF_ERROR(QueryBinder(&context).BindQuery(tree, nullptr));
-  QueryPrinter printer({.pretty = pretty, .on_lines = true}, &log, &names);
-  printer.Query(tree, {.names = &columns});
-  if (!printer.complete()) {
-    return errors::FeatureNotSupported("the text of this query is not known");
-  }
-  return ShownSql(printer.Take(), names);
+SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& columns,
+                                  DefinitionStyle style, const RegNames& names, CatalogView* view) {
+  ASSIGN_OR_RETURN(const BoundToPrint bound, BindToPrint(query, view));
+  QueryPrinter printer({.pretty = style.pretty, .on_lines = true}, &bound.log, &names);
+  printer.Query(*bound.query, {.names = &columns, .always_qualifies = style.always_qualifies});
+  ASSIGN_OR_RETURN(PrintedSql sql, IfComplete(printer, {printer.Take()}));
+  return std::move(sql.text);
 }
 
 std::unique_ptr<QueryTexts> MakeQueryTexts(const CatalogSnapshot* snapshot) {

@@ -1,5 +1,4 @@
-// How the queries of views and materialized views are shown: MakeQueryTexts for
-// catalog/query_texts.h. Pure.
+// How stored definitions are shown: MakeQueryTexts for catalog/describe/query_texts.h. Pure.
 #pragma once
 
 #include <memory>
@@ -15,8 +14,8 @@ namespace steno::sql {
 
 // The text without the semicolon. `columns`: the names that the query's columns have now. Errors
 // are those of binding; NeedsLoading() among them.
-SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& columns, bool pretty,
-                                  const RegNames& names, CatalogView* view);
+SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& columns,
+                                  DefinitionStyle style, const RegNames& names, CatalogView* view);
 
 // `snapshot` must outlive the result.
 std::unique_ptr<QueryTexts> MakeQueryTexts(const CatalogSnapshot* snapshot);

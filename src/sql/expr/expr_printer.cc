@@ -135,6 +135,27 @@ bool CastsByFunction(const Expr& cast) {
   return from != TypeId::kJson && to != TypeId::kJson;
 }
 
+std::string ExprPrinter::Named(std::string_view token) const {
+  return SessionNames() == nullptr ? std::string(token) : ShownSql(token, *SessionNames());
+}
+
+std::string ExprPrinter::NameOfType(Type type) const {
+  if (SessionNames() == nullptr) return TypeInExpression(type);
+  return ExtensionPrefix(ExtensionOfType(type.id), *SessionNames()) + Named(TypeInExpression(type));
+}
+
+std::string ExprPrinter::PrefixOf(const FunctionDef& function) const {
+  if (SessionNames() == nullptr) return "";
+  // The bare name of a function of citext means that of text to PostgreSQL.
+  const std::string_view extension = ExtensionOfFunction(function);
+  if (!function.of_extension && extension != "citext") return "";
+  return ExtensionPrefix(extension, *SessionNames());
+}
+
+void ExprPrinter::Parameter(const Expr& e) {
+  Add(fmt::format("${}", e.index + 1));
+}
+
 bool ExprPrinter::IsColumn(const Expr& e) const {
   return IsPart(e) ? KindOfPart(e) == PartKind::kColumn : e.kind == ExprKind::kColumn;
 }
@@ -245,7 +266,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kColumn:
       return Add(e.name.empty() ? fmt::format("#{}", e.index) : e.name);
     case ExprKind::kParameter:
-      return Add(fmt::format("${}", e.index + 1));
+      return Parameter(e);
     case ExprKind::kExecParam:
       return Add(fmt::format("${}", e.index));
     case ExprKind::kFunction:
@@ -282,7 +303,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
     case ExprKind::kArray:
       Add("ARRAY[");
       PrintList(e.args, true);
-      return Add("]", e.args.empty() ? "::" + TypeInExpression(e.type) : "");
+      return Add("]", e.args.empty() ? "::" + NameOfType(e.type) : "");
     case ExprKind::kSubscript:
     case ExprKind::kSlice:
       return Subscripts(e);
@@ -294,7 +315,7 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
       return Add(plain ? "." : ").", QuoteIdentifier(e.name));
     }
     case ExprKind::kRow:
-      return e.name.empty() ? Call("ROW", e) : Add(e.name);
+      return e.name.empty() ? Fields(e.args, 0, 1) : Add(e.name);
     case ExprKind::kRowCompare:
       return CompareRows(e);
   }
@@ -302,19 +323,19 @@ void ExprPrinter::Print(const Expr& e, bool implicit) {
 
 // `typed`: with its type, where its text alone does not tell it.
 void ExprPrinter::Constant(const Expr& e, bool typed) {
-  if (e.value.is_null()) return Add("NULL", typed ? "::" + TypeInExpression(e.type) : "");
+  if (e.value.is_null()) return Add("NULL", typed ? "::" + NameOfType(e.type) : "");
   // A modifier belongs to the cast around a constant, which is not shown; but those of intervals
   // say how they were read.
   const bool interval = e.type.id == TypeId::kInterval;
-  const std::string type =
-      typed ? "::" + TypeInExpression(interval ? e.type : Type{e.type.id}) : "";
+  const std::string type = typed ? "::" + NameOfType(interval ? e.type : Type{e.type.id}) : "";
   if (e.type.id == TypeId::kBpchar) {
     return Add(Quoted(StripTrailingBlanks(e.value.as_string())), typed ? "::bpchar" : "");
   }
   // A constant that names a user-defined object brings its text.
   const bool names_object =
       IsSearchName(e.type.id) || IsReg(e.type.id) || IsReg(ElementOf(e.type.id));
-  if (names_object && !e.name.empty() && e.name != kLeftOut) return Add(Quoted(e.name), type);
+  if (names_object && !e.name.empty() && e.name != kLeftOut)
+    return Add(Named(Quoted(e.name) + type));
   const std::string text = TextForMessage(e.type, e.value);
   switch (e.type.id) {
     case TypeId::kBool:
@@ -330,11 +351,11 @@ void ExprPrinter::Constant(const Expr& e, bool typed) {
       }
       break;
     case TypeId::kUnknown:
-      return Add(Quoted(text));
+      return Add(Named(Quoted(text)));
     default:
       break;
   }
-  Add(Quoted(text), type);
+  Add(Named(Quoted(text) + type));
 }
 
 std::string ExprPrinter::NameOfOperator(std::string_view name, std::string_view extension) const {
@@ -345,14 +366,14 @@ std::string ExprPrinter::NameOfOperator(std::string_view name, std::string_view 
 }
 
 std::string ExprPrinter::NameOfOperator(const Expr& e) const {
-  if (e.name.starts_with(kOperatorCall)) return e.name;
+  if (e.name.starts_with(kOperatorCall)) return Named(e.name);
   return NameOfOperator(e.function->name, ExtensionOfFunction(*e.function));
 }
 
 void ExprPrinter::Operator(const Expr& e) {
   const auto operand = [&](const Expr& arg) {
-    // Stored text, which is on one line, must stay equal to that of earlier releases.
-    PrintIn(e, style_.on_lines && AlignsTimesFor(e, arg) ? *arg.args[0] : arg, true);
+    // Stored text must stay equal to that of earlier releases.
+    PrintIn(e, SessionNames() != nullptr && AlignsTimesFor(e, arg) ? *arg.args[0] : arg, true);
   };
   Open();
   if (e.args.size() == 2) {
@@ -365,7 +386,7 @@ void ExprPrinter::Operator(const Expr& e) {
 }
 
 void ExprPrinter::Routine(const Expr& e) {
-  Add(e.name, "(");
+  Add(Named(e.name), "(");
   size_t count = e.args.size();
   while (!style_.folded && count > 0 && e.args[count - 1]->name == kLeftOut) --count;
   for (size_t i = 0; i < count; ++i) {
@@ -388,15 +409,12 @@ void ExprPrinter::Function(const Expr& e) {
   }
   if (TakesVariadicArray(*e.function)) {
     Expr call = e;
-    call.name = e.function->name;
+    call.name = PrefixOf(*e.function) + std::string(e.function->name);
     call.routine.is_variadic = true;
     return Routine(call);
   }
   if (e.flag && SqlSyntax(e)) return;
-  // The name alone means the function of text to PostgreSQL.
-  if (SessionNames() != nullptr && ExtensionOfFunction(*e.function) == "citext")
-    Add(ExtensionPrefix("citext", *SessionNames()));
-  Call(QuoteIdentifier(e.function->name), e);
+  Call(PrefixOf(*e.function) + QuoteIdentifier(e.function->name), e);
 }
 
 // A call as the SQL standard writes it; false for functions that it does not know.
@@ -452,13 +470,14 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
   if (IsCollate(e)) {
     Open();
     PrintIn(e, arg, true);
-    Add(" COLLATE ", CollationNameIn(e));
+    Add(" COLLATE ", Named(CollationNameIn(e)));
     return Close();
   }
-  if (IsObjectLiteral(e)) return Add(Quoted(arg.value.as_string()), "::", TypeInExpression(e.type));
+  if (IsObjectLiteral(e))
+    return Add(Named(Quoted(arg.value.as_string()) + "::" + NameOfType(e.type)));
   if (e.implicit && !implicit) return PrintIn(e, arg, false);
   if (e.flag) return Add(UpperCase(arg.function->name), fmt::format("({})", e.type.typmod));
-  if (!e.name.empty()) return Call(e.name, e);
+  if (!e.name.empty()) return Call(Named(e.name), e);
   if (IsConstant(arg) && arg.type.id == e.type.id) {
     Constant(arg, false);
   } else {
@@ -466,7 +485,7 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
     PrintIn(e, arg, false);
     Close();
   }
-  Add("::", TypeInExpression(e.type));
+  Add("::", NameOfType(e.type));
 }
 
 void ExprPrinter::Logic(const Expr& e) {
@@ -504,7 +523,7 @@ void ExprPrinter::Case(const Expr& e) {
   if (IsCastToDomain(e)) {
     out_ += '(';
     Print(*e.args[0], false);
-    return Add(")::", e.name);
+    return Add(")::", Named(e.name));
   }
   size_t first = 0;
   if (e.flag && e.args.back()->kind == ExprKind::kCaseTest) {
@@ -562,7 +581,7 @@ void ExprPrinter::InList(const Expr& e) {
     out_ += ']';
     if (before != TypeId::kInvalid) {
       Close();
-      Add("::", TypeInExpression(array));
+      Add("::", NameOfType(Type{array}));
     }
   }
   out_ += ')';
@@ -577,7 +596,7 @@ void ExprPrinter::ArrayOperator(const Expr& e) {
   PrintIn(e, array, true);
   // Else ANY would look for the value among the rows, and not in the array that is the only one.
   if (IsPart(array) && KindOfPart(array) == PartKind::kValueQuery) {
-    Add("::", TypeInExpression(array.type));
+    Add("::", NameOfType(array.type));
   }
   out_ += ')';
   Close();
@@ -599,16 +618,20 @@ void ExprPrinter::Subscripts(const Expr& e) {
   }
 }
 
+void ExprPrinter::Fields(const ExprList& args, size_t first, size_t step) {
+  out_ += "ROW(";
+  for (size_t i = first; i < args.size(); i += step) {
+    if (i > first) out_ += ", ";
+    PrintField(*args[i]);
+  }
+  out_ += ')';
+}
+
 void ExprPrinter::CompareRows(const Expr& e) {
   out_ += '(';
-  for (size_t side = 0; side < 2; ++side) {
-    if (side == 1) Add(" ", e.function->name, " ");
-    for (size_t i = side; i < e.args.size(); i += 2) {
-      out_ += i > side ? ", " : "ROW(";
-      Print(*e.args[i], true);
-    }
-    out_ += ')';
-  }
+  Fields(e.args, 0, 2);
+  Add(" ", e.function->name, " ");
+  Fields(e.args, 1, 2);
   out_ += ')';
 }
 

@@ -1,5 +1,5 @@
 // ExprPrinter: writes bound expressions as PostgreSQL shows them in pg_get_expr(), in EXPLAIN and,
-// by who derives from it, in the queries of views (sql/deparse).
+// by who derives from it, in definitions (sql/deparse).
 //
 // Everything is appended to one text, as a line break takes the blanks before it away. Casts that
 // the binder added show where the text would else mean something else when it is read again.
@@ -60,6 +60,14 @@ class ExprPrinter {
   virtual void PrintPart(const Expr& /*part*/) {}
   // Null if the text is not for one session, and so cannot say where the extensions are.
   virtual const RegNames* SessionNames() const { return nullptr; }
+  // A field of ROW(..), where `t.*` would list the columns.
+  virtual void PrintField(const Expr& e) { Print(e, true); }
+  virtual void Parameter(const Expr& e);
+  // Returns one name or literal with the session's name in place of its marker, if it has one.
+  std::string Named(std::string_view token) const;
+  std::string NameOfType(Type type) const;
+  // The schema of an extension's function, if the session needs it.
+  std::string PrefixOf(const FunctionDef& function) const;
   // `extension` is empty for an operator of pg_catalog.
   std::string NameOfOperator(std::string_view name, std::string_view extension) const;
   std::string NameOfOperator(const Expr& e) const;
@@ -106,6 +114,7 @@ class ExprPrinter {
   void InList(const Expr& e);
   void ArrayOperator(const Expr& e);
   void Subscripts(const Expr& e);
+  void Fields(const ExprList& args, size_t first, size_t step);
   void CompareRows(const Expr& e);
   void Call(std::string_view name, const Expr& e);
   // print_sql_json.cc. Returns false if the call is none of SQL/JSON.

@@ -22,10 +22,4 @@ std::string ExtensionPrefix(std::string_view extension, const RegNames& names);
 // The name of a built-in type, with that prefix.
 std::string QualifiedType(TypeId type, const RegNames& names);
 
-// Qualifies the types and operator classes of extensions as needed. Call it before user-defined
-// types get their names, which may be the same.
-std::string WithExtensionTypes(std::string_view expr, const RegNames& names);
-// The same for a stored expression, whose operators and calls of citext's functions need it too.
-std::string WithExtensionNames(std::string_view expr, const RegNames& names);
-
 }  // namespace steno::sql

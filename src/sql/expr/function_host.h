@@ -14,7 +14,8 @@
 
 namespace steno::sql {
 
-struct BackendInfo;  // server_view.h
+class DefinitionTexts;  // catalog/describe/definition_texts.h
+struct BackendInfo;     // server_view.h
 struct DdlEvent;
 class RelationFacts;  // relation_facts.h
 
@@ -176,8 +177,14 @@ class SystemCatalog : public RegNames {
                                              uint32_t /*column*/) const {
     return ObjectIdentity();
   }
-  // Null only in tests.
+  // pg_get_expr. nullopt: the expression is gone.
+  virtual std::optional<std::string> ExpressionText(std::string_view /*tree*/,
+                                                    bool /*pretty*/) const {
+    return std::nullopt;
+  }
+  // These are null only in tests.
   virtual const RelationFacts* relation_facts() const { return nullptr; }
+  virtual const DefinitionTexts* definition_texts() const { return nullptr; }
 
   // --- Who may do what ---
   // has_table_privilege() and its kin.

@@ -6,7 +6,6 @@
 #include "sql/expr/aggregate.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function_lists.h"
-#include "sql/expr/pretty_text.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/errors.h"
 #include "sql/types/id_ranges.h"
@@ -103,13 +102,9 @@ Datum GetUserById(CallFrame& f) {
   const std::optional<std::string> name = CatalogOf(f).RoleName(Oid(f, 0));
   return Datum::String(name.value_or("unknown (OID=" + std::to_string(Oid(f, 0)) + ")"));
 }
-// It is stored as text.
 Datum GetExpr(CallFrame& f) {
-  const std::string text =
-      ShownSql(WithExtensionNames(f.arg(0).as_string(), CatalogOf(f)), CatalogOf(f));
-  // The parentheses of a partition bound are syntax, and not those of an expression.
-  const bool pretty = f.size > 2 && f.arg(2).as_bool() && !text.starts_with("FOR VALUES ");
-  return Datum::String(OnLines(pretty ? PrettyText(text) : text));
+  const bool pretty = f.size > 2 && f.arg(2).as_bool();
+  return TextOrNull(CatalogOf(f).ExpressionText(f.arg(0).as_string(), pretty));
 }
 Datum ObjectComment(CallFrame& f) {
   const std::string_view catalog = f.size > 1 ? f.arg(1).as_string() : std::string_view();

@@ -34,6 +34,22 @@ bool Opens(char c) {
   return c == '(' || c == '[';
 }
 
+// Where the parenthesis or bracket at `open` is closed; npos: nowhere.
+size_t ClosingParenthesis(std::string_view text, size_t open) {
+  int depth = 0;
+  Quotes quotes;
+  for (size_t i = open; i < text.size(); ++i) {
+    const char c = text[i];
+    if (quotes.Take(c)) continue;
+    if (Opens(c)) {
+      ++depth;
+    } else if ((c == ')' || c == ']') && --depth == 0) {
+      return i;
+    }
+  }
+  return std::string_view::npos;
+}
+
 // The words of a text that stand in no quotes, parentheses or CASE, but for "CASE" itself.
 std::vector<std::string_view> WordsOf(std::string_view text) {
   std::vector<std::string_view> words;
@@ -228,60 +244,8 @@ class Printer {
 
 }  // namespace
 
-size_t ClosingParenthesis(std::string_view text, size_t open) {
-  int depth = 0;
-  Quotes quotes;
-  for (size_t i = open; i < text.size(); ++i) {
-    const char c = text[i];
-    if (quotes.Take(c)) continue;
-    if (Opens(c)) {
-      ++depth;
-    } else if ((c == ')' || c == ']') && --depth == 0) {
-      return i;
-    }
-  }
-  return std::string_view::npos;
-}
-
-size_t FindOuterCollation(std::string_view stored) {
-  if (!stored.starts_with('(') || ClosingParenthesis(stored, 0) != stored.size() - 1)
-    return stored.npos;
-  Quotes quotes;
-  for (size_t i = 1; i < stored.size(); ++i) {
-    if (quotes.Take(stored[i])) continue;
-    if (stored.substr(i).starts_with(" COLLATE ")) return i;
-    if (Opens(stored[i])) i = ClosingParenthesis(stored, i);
-  }
-  return stored.npos;
-}
-
 std::string PrettyText(std::string_view stored) {
   return Printer().Whole(stored);
-}
-
-std::string OnLines(std::string_view text) {
-  constexpr size_t kIndent = 4;
-  std::string out;
-  Quotes quotes;
-  size_t level = 0;
-  for (size_t i = 0; i < text.size();) {
-    if (quotes.Take(text[i]) || !IsWordCharacter(text[i])) {
-      out += text[i++];
-      continue;
-    }
-    size_t end = i;
-    while (end < text.size() && IsWordCharacter(text[end])) ++end;
-    const std::string_view word = text.substr(i, end - i);
-    i = end;
-    if (word == "END" && level > 0) --level;
-    if (word == "CASE" || (level > 0 && (word == "WHEN" || word == "ELSE")) || word == "END") {
-      out.erase(out.find_last_not_of(' ') + 1);
-      out.append("\n").append(level * kIndent, ' ');
-    }
-    if (word == "CASE") ++level;
-    out += word;
-  }
-  return out;
 }
 
 }  // namespace steno::sql

@@ -1,4 +1,4 @@
-// Expressions as PostgreSQL shows them to people: pg_get_constraintdef(oid, true) and its kin.
+// An index expression in the detail of an error, which is made where nothing can be bound.
 //
 //   stored   ((id > 0) AND ((name)::text <> ''::text))
 //   pretty   id > 0 AND name::text <> ''::text
@@ -15,12 +15,5 @@
 namespace steno::sql {
 
 std::string PrettyText(std::string_view stored);
-// With the parts of CASE on lines of their own.
-std::string OnLines(std::string_view text);
-
-// Where the parenthesis or bracket at `open` is closed; npos: nowhere.
-size_t ClosingParenthesis(std::string_view text, size_t open);
-// Returns the position of " COLLATE x" in "(a COLLATE x)", or npos for any other expression.
-size_t FindOuterCollation(std::string_view stored);
 
 }  // namespace steno::sql

@@ -47,7 +47,7 @@ bool ExprPrinter::SqlJson(const Expr& e) {
       Add(e.function->name, "(");
       PrintArguments(e.args, last, /*pairs=*/false);
       Add(JsonOptionsAt(e, last).unique_keys ? " WITH UNIQUE KEYS" : "");
-      if (construct == JsonConstruct::kSerialize) Add(" RETURNING ", FormatType(e.type));
+      if (construct == JsonConstruct::kSerialize) Add(" RETURNING ", Named(FormatType(e.type)));
       break;
     case JsonConstruct::kObject:
     case JsonConstruct::kArray:
@@ -60,7 +60,7 @@ bool ExprPrinter::SqlJson(const Expr& e) {
       const JsonOptions::Step step = JsonOptionsAt(e, kFirstJsonStep).step;
       Add(kNames[static_cast<size_t>(step)]);
       JsonInput(e, kFirstJsonStep);
-      if (step != JsonOptions::Step::kExists) Add(" RETURNING ", FormatType(e.type));
+      if (step != JsonOptions::Step::kExists) Add(" RETURNING ", Named(FormatType(e.type)));
       JsonStepClauses(e, kFirstJsonStep);
       break;
     }
@@ -87,7 +87,7 @@ void ExprPrinter::PrintArguments(const ExprList& args, size_t count, bool pairs)
 void ExprPrinter::JsonConstructorClauses(const ExprList& args, bool pairs, Type result) {
   const JsonOptions options = JsonOptions::From(args.back()->value);
   if (options.absent_on_null == pairs) Add(pairs ? " ABSENT ON NULL" : " NULL ON NULL");
-  Add(options.unique_keys ? " WITH UNIQUE KEYS" : "", " RETURNING ", FormatType(result));
+  Add(options.unique_keys ? " WITH UNIQUE KEYS" : "", " RETURNING ", Named(FormatType(result)));
 }
 
 // The document, the path and PASSING.
@@ -145,7 +145,7 @@ void ExprPrinter::JsonColumn(const Expr& e, size_t step) {
   Break(JsonStepName(e, step), 0, 0, 0);
   if (kind == JsonOptions::Step::kOrdinality) return Add(" FOR ORDINALITY");
   const Type type = e.args[step + kStepType]->type;
-  Add(" ", FormatType(type), kind == JsonOptions::Step::kExists ? " EXISTS" : "",
+  Add(" ", Named(FormatType(type)), kind == JsonOptions::Step::kExists ? " EXISTS" : "",
       kind == JsonOptions::Step::kQuery && IsStringType(type.id) ? " FORMAT JSON" : "", " PATH ");
   JsonPathArgument(*e.args[step + kStepPath]);
   JsonStepClauses(e, step);

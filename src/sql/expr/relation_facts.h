@@ -36,7 +36,7 @@ class RelationFacts {
   // As pg_relation_is_updatable: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
   virtual int UpdatableEvents(uint32_t oid, bool with_triggers) const = 0;
   virtual bool IsColumnUpdatable(uint32_t oid, int column, bool with_triggers) const = 0;
-  // The OIDs of the primary keys that the GROUP BY of a view or materialized view relies on.
+  // The OIDs of the primary keys that the GROUP BY of a view or a standard body relies on.
   virtual std::vector<uint32_t> KeysGroupedBy(uint32_t oid) const = 0;
   // None if there is no such index method or property.
   virtual std::optional<bool> MethodProperty(uint32_t oid, std::string_view property) const = 0;
@@ -51,7 +51,7 @@ class RelationFacts {
   // 0 if the session has no temporary objects.
   virtual uint32_t TemporarySchema() const = 0;
 
-  // The stored expression. `number` counts all parameters of the function from 1.
+  // `number` counts all parameters of the function from 1.
   virtual std::optional<std::string> ParameterDefault(uint32_t oid, int64_t number) const = 0;
   // The first collation with the rules of the type; 0 if it is not collatable.
   virtual uint32_t CollationOfType(TypeId type) const = 0;

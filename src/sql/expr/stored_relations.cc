@@ -25,37 +25,6 @@ std::string ShownName(const FunctionDef& function, const RegNames& names, bool w
   return name + "(" + types + ")";
 }
 
-namespace {
-
-std::string WithExtensionSchemas(std::string text, const RegNames& names) {
-  constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyz0123456789_";
-  for (size_t at = 0; at < text.size(); ++at) {
-    if (text[at] == '\'' || text[at] == '"') {
-      // A quote that is doubled ends one text and begins another.
-      at = text.find(text[at], at + 1);
-      if (at == std::string::npos) break;
-      continue;
-    }
-    if (kLetters.find(text[at]) == std::string_view::npos) continue;
-    const size_t end = std::min(text.find_first_not_of(kLetters, at), text.size());
-    const bool called = end < text.size() && text[end] == '(' && (at == 0 || text[at - 1] != '.');
-    if (called) {
-      const auto found = FindFunctions(std::string_view(text).substr(at, end - at));
-      if (!found.empty() && found[0]->of_extension) {
-        const std::string now =
-            names.NameOf(TypeId::kRegProc, found[0]->oid).value_or(std::string(found[0]->name));
-        text.replace(at, end - at, now);
-        at += now.size();
-        continue;
-      }
-    }
-    at = end - 1;
-  }
-  return text;
-}
-
-}  // namespace
-
 // A name that may hold a marker would be expanded in its turn, which could end the literal.
 static std::string NameOrDigits(const std::string& name, uint32_t oid) {
   return std::ranges::any_of(name, IsEndOfMarker) ? std::to_string(oid) : name;
@@ -103,9 +72,8 @@ static std::string PrintObjects(std::string_view text, const RegNames* names) {
 }
 
 std::string ShownSql(std::string_view text, const RegNames& names) {
-  return WithOwnNames(
-      WithExtensionSchemas(PrintObjects(WithWholeRowsShown(text, ""), &names), names), names,
-      MarkerContext::kSql);
+  return WithOwnNames(PrintObjects(WithWholeRowsShown(text, ""), &names), names,
+                      MarkerContext::kSql);
 }
 
 std::string SqlForMessage(const StoredSql& sql) {

@@ -16,12 +16,8 @@
 namespace steno::sql {
 
 // Returns the text with the names of functions, types, labels, collations and the objects in
-// literals; what has no name stays. Dumps are restored without a search path, so the functions of
-// extensions get their schema.
+// literals; what has no name stays. To show a definition, use DefinitionTexts.
 std::string ShownSql(std::string_view text, const RegNames& names);
-inline std::string ShownSql(const StoredSql& sql, const RegNames& names) {
-  return ShownSql(sql.bytes(), names);
-}
 // For messages of code that has no catalog: functions get the names that they had when they were
 // stored. Types and labels stay markers, which the session replaces.
 std::string SqlForMessage(const StoredSql& sql);

@@ -1,6 +1,6 @@
 // SQL as the catalog stores it, with references (reference.h) in place of names. It is not text
-// for a parser or a user: parse it with binder/upgrade/parse_stored.h, and show it with ShownSql
-// (expr/stored_relations.h). Pure.
+// for a parser or a user: parse it with binder/upgrade/parse_stored.h, and show it with
+// DefinitionTexts (catalog/describe/definition_texts.h). Pure.
 #pragma once
 
 #include <cstdint>

@@ -283,8 +283,9 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
   }
   ASSIGN_OR_RETURN(const Type type, TypeOfWholeRow(context_, columns));
   ExprPtr row = NamedRow(std::move(fields), std::move(names), e.position, type);
-  if (context_.log != nullptr && !columns.empty()) {
-    return context_.log->NoteRow(e, columns[0], row);
+  if (context_.log != nullptr) {
+    const ScopeColumn none{.name = "", .table = e.names.back(), .id = QueryLog::kNoColumn};
+    return context_.log->NoteRow(e, columns.empty() ? none : columns[0], row);
   }
   if (table == nullptr || !table->nullable) return row;
   if (table->present < 0) {

@@ -261,6 +261,8 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     RETURN_IF_ERROR(ApplyDeclaredRules(context_, call.written, &collated));
   ASSIGN_OR_RETURN(ExprList values,
                    PlaceArguments(context_, collated, found, *concrete, call.position));
+  if (context_.log != nullptr && call.written != nullptr && !found.expands)
+    context_.log->NoteArguments(*call.written, values, found.places);
   // What is stored leaves out only arguments behind the last one that is given.
   size_t given = values.size();
   while (given > 0 && values[given - 1] == nullptr) --given;

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sql/binder/stored/table_oid.h"
+#include "sql/binder/stored/whole_rows.h"
 #include "sql/expr/expr_printer.h"
+#include "sql/expr/routine_calls.h"
 
 namespace steno::sql {
 namespace {
@@ -43,6 +46,13 @@ const QueryLog::Part& QueryLog::PartOf(const Expr& e) const {
   return parts.at(number);
 }
 
+bool QueryLog::IsWholeRow(const Expr& e) const {
+  if (!e.name.starts_with(kWrittenPart)) return false;
+  const Part& part = PartOf(e);
+  return part.written->kind == ast::ExprKind::kRow ||
+         (part.written->kind == ast::ExprKind::kColumnRef && part.column.empty());
+}
+
 ExprPtr QueryLog::AsPart(const Expr& bound, Part part) {
   auto out = std::make_shared<Expr>(bound);
   out->name = kWrittenPart + std::to_string(parts.size());
@@ -50,7 +60,48 @@ ExprPtr QueryLog::AsPart(const Expr& bound, Part part) {
   return out;
 }
 
+ExprPtr QueryLog::NoteRowList(const ast::RowExpr& written, const ExprPtr& bound) {
+  ast::Names order;
+  for (const ExprPtr& field : bound->args) order.push_back(PartOf(*field).column);
+  if (order.empty() || (column_order.has_value() && order != *column_order)) return bound;
+  return AsPart(*bound, {.written = &written, .bound = bound, .row = PartOf(*bound->args[0]).row});
+}
+
+// Whether the bound form has lost the call's name, or the names of its arguments.
+bool QueryLog::IsPrintedAsWritten(const ast::FunctionCall& call, const Expr& bound) {
+  if (arguments.contains(&call) && IsRoutineCall(bound)) return true;
+  arguments.erase(&call);
+  const std::string& name = call.name.back();
+  if (name != "merge_action" && name.find("populate_record") == std::string::npos) return false;
+  if (IsAnyCall(bound) && bound.function->name == name) return false;
+  ExprList values;
+  for (const ast::FunctionCall::Argument& argument : call.args) {
+    const auto value = exprs.find(argument.value.get());
+    if (value == exprs.end()) return false;
+    values.push_back(value->second);
+  }
+  arguments[&call] = std::move(values);
+  return true;
+}
+
+void QueryLog::NoteArguments(const ast::FunctionCall& written, const ExprList& values,
+                             const std::vector<size_t>& places) {
+  // Named arguments come last.
+  if (written.args.empty() || written.args.back().name.empty()) return;
+  ExprList in_order;
+  for (size_t i = 0; i < written.args.size(); ++i) in_order.push_back(values[places[i]]);
+  arguments[&written] = std::move(in_order);
+}
+
+void QueryLog::NoteAssigned(const ast::Expr& written, const ExprPtr& value) {
+  const auto bound = exprs.find(&written);
+  if (bound != exprs.end() && bound->second->type.id == TypeId::kUnknown) bound->second = value;
+}
+
 ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& pending) {
+  if (IsTableOid(*bound)) bound = MakeColumn(0, bound->type, bound->name);
+  if (written.kind == ast::ExprKind::kRow && IsRowList(ast::As<ast::RowExpr>(written)))
+    bound = NoteRowList(ast::As<ast::RowExpr>(written), bound);
   Part part{.written = &written, .bound = bound};
   // A call may come to its argument, which is a part already: date(max(d)).
   const bool is_call = written.kind == ast::ExprKind::kFunctionCall &&
@@ -58,6 +109,8 @@ ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& p
   const bool is_part = written.kind == ast::ExprKind::kSubquery ||
                        written.kind == ast::ExprKind::kCollate ||
                        (is_call && FindPending(pending, bound->index, &part));
+  const bool as_written = written.kind == ast::ExprKind::kFunctionCall && !part.call.has_value() &&
+                          IsPrintedAsWritten(ast::As<ast::FunctionCall>(written), *part.bound);
   if (ComparesRowWithQuery(written)) {
     // An enclosing AND or OR would absorb the comparisons, and lose the part.
     Expr whole;
@@ -65,7 +118,7 @@ ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& p
     whole.type = bound->type;
     whole.args = {bound};
     bound = AsPart(whole, std::move(part));
-  } else if (is_part) {
+  } else if (is_part || as_written) {
     bound = AsPart(*bound, std::move(part));
   }
   exprs[&written] = bound;
@@ -74,11 +127,12 @@ ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& p
 
 ExprPtr QueryLog::NoteColumn(const ast::ColumnRef& written, const ScopeColumn& column,
                              const Scope& scope, const ExprPtr& bound) {
-  Part part{.written = &written, .bound = bound, .column = column.name};
+  Part part{.written = &written, .bound = bound, .column = column.name, .row = column.table};
   const auto own = [&](const ScopeColumn& one) {
     const auto owner = owners_.find({one.table, one.id});
     if (owner == owners_.end()) return;
-    part.table = owner->second;
+    part.table = owner->second.table;
+    part.ordinal = owner->second.ordinal;
     part.column = one.name;
   };
   own(column);
@@ -94,13 +148,14 @@ ExprPtr QueryLog::NoteColumn(const ast::ColumnRef& written, const ScopeColumn& c
 ExprPtr QueryLog::NoteRow(const ast::ColumnRef& written, const ScopeColumn& any,
                           const ExprPtr& bound) {
   const auto owner = owners_.find({any.table, any.id});
-  if (owner == owners_.end()) return bound;
-  return AsPart(*bound, {.written = &written, .bound = bound, .table = owner->second});
+  const ast::TableRef* const table = owner == owners_.end() ? nullptr : owner->second.table;
+  return AsPart(*bound, {.written = &written, .bound = bound, .table = table, .row = any.table});
 }
 
 ExprPtr QueryLog::NoteDomain(const ast::TypeCast& written, DescriptorId domain,
                              const ExprPtr& value) {
-  return AsPart(*value, {.written = &written, .bound = value, .domain = domain});
+  return WithDomain(AsPart(*value, {.written = &written, .bound = value, .domain = domain}),
+                    domain);
 }
 
 void QueryLog::NoteMember(const ast::TableRef& ref, const Scope& scope,
@@ -108,12 +163,14 @@ void QueryLog::NoteMember(const ast::TableRef& ref, const Scope& scope,
   if (ref.kind == ast::TableRefKind::kJoin || scope.tables().empty()) return;
   Member member{.alias = scope.tables()[0].alias, .columns = {}};
   for (const ScopeColumn& column : scope.columns()) {
-    owners_[{column.table, column.id}] = &ref;
+    owners_[{column.table, column.id}] = {&ref, static_cast<int>(member.columns.size())};
     member.columns.push_back(
-        {column.name, columns.Get(column.id).type, column.source.relation == 0});
+        {column.name, columns.Get(column.id).type, column.source.relation == 0, column.is_new});
   }
   // For its system columns, since it may have no others.
-  if (scope.tables()[0].first >= 0) owners_[{member.alias, scope.tables()[0].first}] = &ref;
+  const std::pair first(member.alias, scope.tables()[0].first);
+  if (first.second >= 0 && owners_[first].table != &ref) owners_[first] = {&ref};
+  owners_[{member.alias, kNoColumn}] = {&ref};
   members[&ref] = std::move(member);
 }
 

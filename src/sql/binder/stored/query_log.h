@@ -1,5 +1,5 @@
 // QueryLog: what the parts of a query were bound to, noted for who writes it out again as
-// PostgreSQL shows views (sql/deparse). Plans do not tell that any more.
+// PostgreSQL shows definitions (sql/deparse). Plans do not tell that any more.
 //
 // A bound expression holds some of what was written as a part under a number: columns, as the
 // tables that they are of may have to be renamed, and what the plan computes elsewhere. The name of
@@ -21,6 +21,8 @@
 namespace steno::sql {
 
 struct QueryLog {
+  static constexpr int kNoColumn = -1;
+
   struct Part {
     const ast::Expr* written = nullptr;
     // What it has come to: of a set-returning function the call.
@@ -28,15 +30,23 @@ struct QueryLog {
     // Columns: the member of FROM that they are of. Null: of a join that merged several.
     const ast::TableRef* table = nullptr;
     std::string column = {};  // empty: the whole row
+    int ordinal = kNoColumn;  // among the member's columns
+    // The name of a row that is no member of FROM, such as the target of a change.
+    std::string row = {};
     // Aggregate and window functions, with their arguments as these take them.
     std::optional<AggregateCall> call = {};
     WindowFrame frame = {};
-    DescriptorId domain = 0;  // that a value is cast to
+    DescriptorId domain = 0;  // that a value is cast to; 0: from one to its base type
   };
   struct Column {
     std::string name;
     Type type;
     bool renamed = false;  // by the alias of the table
+    bool is_new = false;   // see ScopeColumn
+  };
+  struct Target {
+    DescriptorId id = 0;
+    std::string name;
   };
   struct Member {
     std::string alias;
@@ -57,8 +67,15 @@ struct QueryLog {
   std::map<const ast::Join*, ast::Names> merged = {};
   // What the columns of the members of UNION and its kin become.
   std::map<const ast::QueryBody*, std::vector<Type>> types = {};
+  // The relations that INSERT, UPDATE, DELETE and MERGE change.
+  std::map<const ast::QualifiedName*, Target> targets = {};
+  // The arguments of calls that are printed as they were written, in that order.
+  std::map<const ast::Expr*, ExprList> arguments = {};
+  // For an expression over a table's row: a list of columns is its whole row only in this order.
+  std::optional<ast::Names> column_order = {};
 
   const Part& PartOf(const Expr& e) const;
+  bool IsWholeRow(const Expr& e) const;
 
   // Each gives the expression that is to stand for the one bound.
   ExprPtr Note(const ast::Expr& written, ExprPtr bound, const Pending& pending);
@@ -68,12 +85,24 @@ struct QueryLog {
   ExprPtr NoteRow(const ast::ColumnRef& written, const ScopeColumn& any, const ExprPtr& bound);
   ExprPtr NoteDomain(const ast::TypeCast& written, DescriptorId domain, const ExprPtr& value);
   void NoteMember(const ast::TableRef& ref, const Scope& scope, const ColumnTable& columns);
+  // `value` has the type of the column that it is assigned to.
+  void NoteAssigned(const ast::Expr& written, const ExprPtr& value);
+  // `values` are by parameter, and `places` has the parameter of each argument.
+  void NoteArguments(const ast::FunctionCall& written, const ExprList& values,
+                     const std::vector<size_t>& places);
 
  private:
+  struct Owner {
+    const ast::TableRef* table = nullptr;
+    int ordinal = kNoColumn;
+  };
+
+  ExprPtr NoteRowList(const ast::RowExpr& written, const ExprPtr& bound);
+  bool IsPrintedAsWritten(const ast::FunctionCall& call, const Expr& bound);
   ExprPtr AsPart(const Expr& bound, Part part);
 
   // By alias and column: who reaches a column by this name now.
-  std::map<std::pair<std::string, ColumnId>, const ast::TableRef*> owners_ = {};
+  std::map<std::pair<std::string, ColumnId>, Owner> owners_ = {};
 };
 
 }  // namespace steno::sql

@@ -10,6 +10,8 @@
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/rows/partition_hash.h"
 #include "sql/catalog/temporary.h"
+#include "sql/expr/stored_relations.h"
+#include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation_names.h"
 #include "sql/types/values.h"
@@ -37,8 +39,9 @@ std::vector<Datum> PublishedColumnNumbers(const Coverage& covered) {
 
 class SnapshotFacts final : public RelationFacts {
  public:
-  SnapshotFacts(const CatalogSnapshot* snapshot, const SnapshotIndex* index, QueryTextsMaker texts)
-      : snapshot_(*snapshot), index_(*index), make_texts_(texts) {}
+  SnapshotFacts(const CatalogSnapshot* snapshot, const SnapshotIndex* index, QueryTextsMaker texts,
+                const DefinitionTexts* definitions)
+      : snapshot_(*snapshot), index_(*index), make_texts_(texts), definitions_(*definitions) {}
 
   std::optional<std::vector<Row>> PublicationTables(uint32_t database,
                                                     std::string_view name) const override {
@@ -53,8 +56,8 @@ class SnapshotFacts final : public RelationFacts {
         row[1] = Datum::FromArray(ArrayValue::Of(TypeId::kInt2, std::move(columns), 0));
       }
       if (covered.entry == nullptr) continue;
-      const std::string filter = FilterText(*covered.entry, *covered.published).bytes();
-      if (!filter.empty()) row[2] = Datum::String(filter);
+      const StoredSql& filter = covered.entry->filter;
+      if (!filter.empty()) row[2] = Datum::String(NodeTreeOf(covered.entry->table, filter));
     }
     return rows;
   }
@@ -87,7 +90,7 @@ class SnapshotFacts final : public RelationFacts {
   std::optional<std::string> PartitionKey(uint32_t oid) const override {
     const TableDescriptor* const table = Find(oid);
     if (table == nullptr || !table->is_partitioned()) return std::nullopt;
-    return PartitionKeyText(*table);
+    return definitions_.PartitionKey(*table);
   }
 
   std::optional<std::string> PartitionCondition(uint32_t oid,
@@ -96,7 +99,14 @@ class SnapshotFacts final : public RelationFacts {
     for (const TableDescriptor* table = Find(oid); table != nullptr && table->partition_of != 0;) {
       const TableDescriptor& parent = *Find(table->partition_of);
       const auto own = std::ranges::find(parent.partitioning.partitions, table->id, &Partition::id);
-      std::string condition = BoundCondition(parent, *own, settings);
+      std::vector<std::string> keys;
+      for (const uint32_t id : parent.partitioning.column_ids) {
+        const ColumnDescriptor& key = parent.columns[static_cast<size_t>(parent.OrdinalOf(id))];
+        keys.push_back(key.hidden ? definitions_.Default(key, parent) : QuoteIdentifier(key.name));
+      }
+      // Its literals have markers for labels and types.
+      std::string condition =
+          ShownSql(BoundCondition(parent, keys, *own, settings), definitions_.names());
       if (!condition.empty()) parts.insert(parts.begin(), std::move(condition));
       table = &parent;
     }
@@ -206,7 +216,12 @@ class SnapshotFacts final : public RelationFacts {
     std::vector<uint32_t> keys;
     if (make_texts_ == nullptr) return keys;
     if (texts_ == nullptr) texts_ = make_texts_(&snapshot_);
-    for (const DescriptorId id : texts_->TablesGroupedByKeyIn(oid)) {
+    const auto all = index_.routines.find(oid);
+    const std::set<DescriptorId> tables =
+        all == index_.routines.end()
+            ? texts_->TablesGroupedByKeyIn(oid)
+            : texts_->TablesGroupedByKeyIn(*all->second, *all->second->Find(oid));
+    for (const DescriptorId id : tables) {
       for (const ConstraintDescriptor& key : FindTableById(snapshot_, id)->constraints) {
         if (key.kind == ConstraintDescriptor::Kind::kPrimaryKey) keys.push_back(key.oid);
       }
@@ -219,8 +234,9 @@ class SnapshotFacts final : public RelationFacts {
     if (found == index_.routines.end()) return std::nullopt;
     const std::vector<Routine::Parameter>& parameters = found->second->Find(oid)->parameters;
     if (number < 1 || number > std::ssize(parameters)) return std::nullopt;
-    const std::string& text = parameters[static_cast<size_t>(number) - 1].default_expr.bytes();
-    return text.empty() ? std::nullopt : std::optional(text);
+    const StoredSql& value = parameters[static_cast<size_t>(number) - 1].default_expr;
+    if (value.empty()) return std::nullopt;
+    return definitions_.Expression(value, {}, {.on_lines = false});
   }
 
   uint32_t CollationOfType(TypeId type) const override {
@@ -252,15 +268,16 @@ class SnapshotFacts final : public RelationFacts {
   const CatalogSnapshot& snapshot_;
   const SnapshotIndex& index_;
   const QueryTextsMaker make_texts_;
+  const DefinitionTexts& definitions_;
   mutable std::unique_ptr<QueryTexts> texts_;  // made on first use
 };
 
 }  // namespace
 
 std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot,
-                                                 const SnapshotIndex* index,
-                                                 QueryTextsMaker texts) {
-  return std::make_unique<SnapshotFacts>(snapshot, index, texts);
+                                                 const SnapshotIndex* index, QueryTextsMaker texts,
+                                                 const DefinitionTexts* definitions) {
+  return std::make_unique<SnapshotFacts>(snapshot, index, texts, definitions);
 }
 
 }  // namespace steno::sql

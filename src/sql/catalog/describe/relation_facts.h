@@ -9,8 +9,9 @@
 
 namespace steno::sql {
 
-// The snapshot and the index outlive the result. `texts` may be null.
+// The pointers outlive the result. `texts` may be null.
 std::unique_ptr<RelationFacts> MakeRelationFacts(const CatalogSnapshot* snapshot,
-                                                 const SnapshotIndex* index, QueryTextsMaker texts);
+                                                 const SnapshotIndex* index, QueryTextsMaker texts,
+                                                 const DefinitionTexts* definitions);
 
 }  // namespace steno::sql

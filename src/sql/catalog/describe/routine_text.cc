@@ -5,9 +5,7 @@
 #include <vector>
 
 #include "sql/catalog/stored_query.h"
-#include "sql/expr/pretty_text.h"
 #include "sql/parser/parser.h"
-#include "sql/stored/row_lists.h"
 
 namespace steno::sql {
 namespace {
@@ -34,8 +32,8 @@ std::string WordOf(const Routine& routine, char mode) {
   }
 }
 
-// `table`: the columns of RETURNS TABLE, else the others.
-std::string Parameters(const Routine& routine, bool table, bool defaults,
+// `table`: the columns of RETURNS TABLE, else the others. `defaults`: null to omit them.
+std::string Parameters(const Routine& routine, bool table, const DefinitionTexts* defaults,
                        const TypeNamer& type_name) {
   std::string out;
   for (const Routine::Parameter& parameter : routine.parameters) {
@@ -44,14 +42,14 @@ std::string Parameters(const Routine& routine, bool table, bool defaults,
     if (!table) out += WordOf(routine, parameter.mode);
     if (!parameter.name.empty()) out += QuoteIdentifier(parameter.name) + " ";
     out += type_name(parameter.type.id, parameter.row_of);
-    if (defaults && !parameter.default_expr.empty())
-      out += " DEFAULT " + parameter.default_expr.bytes();
+    if (defaults != nullptr && !parameter.default_expr.empty())
+      out += " DEFAULT " + defaults->Expression(parameter.default_expr, {}, {.on_lines = false});
   }
   return out;
 }
 
 std::string Result(const Routine& routine, const TypeNamer& type_name) {
-  const std::string columns = Parameters(routine, /*table=*/true, false, type_name);
+  const std::string columns = Parameters(routine, /*table=*/true, nullptr, type_name);
   if (!columns.empty()) return "TABLE(" + columns + ")";
   return (routine.returns_set ? "SETOF " : "") +
          type_name(routine.result.id, routine.result_row_of);
@@ -101,16 +99,17 @@ std::string Options(const Routine& routine) {
 }
 
 std::string Definition(const RoutineDescriptor& all, const Routine& routine,
-                       const std::string& schema, const TypeNamer& type_name) {
+                       const std::string& schema, const DefinitionTexts& texts,
+                       const TypeNamer& type_name) {
   const std::string kind = routine.procedure ? "procedure" : "function";
   std::string out =
       routine.procedure ? "CREATE OR REPLACE PROCEDURE " : "CREATE OR REPLACE FUNCTION ";
   out += QuoteIdentifier(schema) + "." + QuoteIdentifier(RoutineName(all)) + "(" +
-         Parameters(routine, false, true, type_name) + ")\n";
+         Parameters(routine, false, &texts, type_name) + ")\n";
   if (!routine.procedure) out += " RETURNS " + Result(routine, type_name) + "\n";
   out +=
       std::string(" LANGUAGE ") + (routine.plpgsql ? "plpgsql" : "sql") + "\n" + Options(routine);
-  if (routine.has_standard_body()) return out + routine.body.bytes() + "\n";
+  if (routine.has_standard_body()) return out + texts.Body(all, routine) + "\n";
   std::string quote = "$" + kind;
   while (routine.source.find(quote + "$") != std::string::npos) quote += "x";
   quote += "$";
@@ -120,18 +119,19 @@ std::string Definition(const RoutineDescriptor& all, const Routine& routine,
 }  // namespace
 
 std::string RoutineTextOf(const RoutineDescriptor& all, const Routine& routine, Part part,
-                          const std::string& schema, const TypeNamer& type_name) {
+                          const std::string& schema, const DefinitionTexts& texts,
+                          const TypeNamer& type_name) {
   switch (part) {
     case Part::kDefinition:
-      return Definition(all, routine, schema, type_name);
+      return Definition(all, routine, schema, texts, type_name);
     case Part::kArguments:
-      return Parameters(routine, false, /*defaults=*/true, type_name);
+      return Parameters(routine, false, &texts, type_name);
     case Part::kIdentity:
-      return Parameters(routine, false, /*defaults=*/false, type_name);
+      return Parameters(routine, false, /*defaults=*/nullptr, type_name);
     case Part::kResult:
       return Result(routine, type_name);
     case Part::kBody:
-      return routine.body.bytes();
+      return texts.Body(all, routine);
     case Part::kSignature:
       break;
   }
@@ -146,7 +146,8 @@ std::string TriggerConditionOf(const TriggerDescriptor& trigger, const Relation&
 }
 
 std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& relation,
-                          const std::string& table, const std::string& function, bool pretty) {
+                          const std::string& table, const std::string& function,
+                          const DefinitionTexts& texts, bool pretty) {
   std::string events;
   const auto add = [&](bool fires, const std::string& event) {
     if (fires) events += (events.empty() ? " " : " OR ") + event;
@@ -176,10 +177,14 @@ std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& rela
   }
   out += trigger.each_row ? "FOR EACH ROW " : "FOR EACH STATEMENT ";
   if (!trigger.condition.empty()) {
-    const std::string condition = WithWholeRowsShown(TriggerConditionOf(trigger, relation), "");
-    out += "WHEN (" + OnLines(pretty ? PrettyText(condition) : condition) + ") ";
+    const DefinitionPlace place{DefinitionPlace::Kind::kOldAndNew, relation};
+    out += "WHEN (" + texts.Expression(trigger.condition, place, {.pretty = pretty}) + ") ";
   }
-  out += "EXECUTE FUNCTION " + function + "(";
+  return out + TriggerActionOf(trigger, function);
+}
+
+std::string TriggerActionOf(const TriggerDescriptor& trigger, const std::string& function) {
+  std::string out = "EXECUTE FUNCTION " + function + "(";
   for (size_t i = 0; i < trigger.arguments.size(); ++i) {
     out += (i == 0 ? "" : ", ") + Literal(trigger.arguments[i]);
   }

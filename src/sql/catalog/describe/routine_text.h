@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 
+#include "sql/catalog/describe/definition_texts.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/expr/function_host.h"
 
@@ -15,13 +16,15 @@ using TypeNamer = std::function<std::string(TypeId type, DescriptorId row_of)>;
 // `schema` is the function's.
 std::string RoutineTextOf(const RoutineDescriptor& all, const Routine& routine,
                           SystemCatalog::RoutinePart part, const std::string& schema,
-                          const TypeNamer& type_name);
+                          const DefinitionTexts& texts, const TypeNamer& type_name);
 
 // The condition of a trigger with the names that the columns have now; other markers stay.
 std::string TriggerConditionOf(const TriggerDescriptor& trigger, const Relation& relation);
 // `table` and `function` are names as they print.
 std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& relation,
                           const std::string& table, const std::string& function,
-                          bool pretty = false);
+                          const DefinitionTexts& texts, bool pretty);
+// EXECUTE FUNCTION f('x').
+std::string TriggerActionOf(const TriggerDescriptor& trigger, const std::string& function);
 
 }  // namespace steno::sql

@@ -11,7 +11,6 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/rows/partition_hash.h"
 #include "sql/catalog/table_codec.h"
-#include "sql/expr/pretty_text.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -22,11 +21,6 @@ namespace {
 
 const ColumnDescriptor& KeyColumnOf(const TableDescriptor& table, size_t i) {
   return table.columns[static_cast<size_t>(table.OrdinalOf(table.partitioning.column_ids[i]))];
-}
-
-std::string KeyColumnText(const TableDescriptor& table, size_t i) {
-  const ColumnDescriptor& column = KeyColumnOf(table, i);
-  return column.hidden ? column.default_expr.bytes() : QuoteIdentifier(column.name);
 }
 
 // The values that the bytes begin with; leaves the rest in *bytes.
@@ -109,42 +103,43 @@ std::string TypedLiteral(Type type, const std::string& literal) {
 }
 
 // `sign` is ">" for the lower bound and "<" for the upper one. Empty: it always holds.
-std::string RangeSideCondition(const TableDescriptor& table, std::string_view sign,
-                               const std::vector<std::string>& literals, size_t i) {
+std::string RangeSideCondition(const TableDescriptor& table, std::span<const std::string> keys,
+                               std::string_view sign, const std::vector<std::string>& literals,
+                               size_t i) {
   const auto is_open = [&](size_t at) { return literals[at].ends_with("VALUE"); };
   if (is_open(i)) return "";
   const auto compare = [&](std::string_view op) {
-    return fmt::format("({} {} {})", KeyColumnText(table, i), op,
+    return fmt::format("({} {} {})", keys[i], op,
                        TypedLiteral(KeyColumnOf(table, i).type, literals[i]));
   };
   if (i + 1 < literals.size() && !is_open(i + 1)) {
     return fmt::format("({} OR ({} AND {}))", compare(sign), compare("="),
-                       RangeSideCondition(table, sign, literals, i + 1));
+                       RangeSideCondition(table, keys, sign, literals, i + 1));
   }
   const bool above_rest = i + 1 < literals.size() && literals[i + 1] == "MAXVALUE";
   return compare(std::string(sign) + (above_rest == (sign == "<") ? "=" : ""));
 }
 
-std::string RangeCondition(const TableDescriptor& table, const Partition& partition,
-                           const FormatSettings& settings) {
+std::string RangeCondition(const TableDescriptor& table, std::span<const std::string> keys,
+                           const Partition& partition, const FormatSettings& settings) {
   const std::vector<Type> types = PartitionKeyTypes(table);
   std::vector<std::string> parts;
   for (size_t i = 0; i < types.size(); ++i) {
-    parts.push_back(fmt::format("({} IS NOT NULL)", KeyColumnText(table, i)));
+    parts.push_back(fmt::format("({} IS NOT NULL)", keys[i]));
   }
   parts.push_back(
-      RangeSideCondition(table, ">", RangeLiterals(types, partition.lower, settings), 0));
+      RangeSideCondition(table, keys, ">", RangeLiterals(types, partition.lower, settings), 0));
   parts.push_back(
-      RangeSideCondition(table, "<", RangeLiterals(types, partition.upper, settings), 0));
+      RangeSideCondition(table, keys, "<", RangeLiterals(types, partition.upper, settings), 0));
   std::erase(parts, "");
   return parts.size() == 1 ? parts[0] : fmt::format("({})", fmt::join(parts, " AND "));
 }
 
-std::string ListCondition(const TableDescriptor& table, const Partition& partition,
-                          const FormatSettings& settings) {
+std::string ListCondition(const TableDescriptor& table, std::span<const std::string> keys,
+                          const Partition& partition, const FormatSettings& settings) {
   std::vector<std::string> literals = ListLiterals(table, partition, settings);
   const bool has_null = std::erase(literals, "NULL") > 0;
-  const std::string key = KeyColumnText(table, 0);
+  const std::string& key = keys[0];
   if (literals.empty()) return fmt::format("({} IS NULL)", key);
   for (std::string& literal : literals) literal = TypedLiteral(KeyColumnOf(table, 0).type, literal);
   const std::string values = literals.size() == 1
@@ -226,22 +221,6 @@ void AddPartition(Partition added, TableDescriptor* table) {
   partitions.insert(place, std::move(added));
 }
 
-std::string PartitionKeyText(const TableDescriptor& table) {
-  std::vector<std::string> parts;
-  for (size_t i = 0; i < table.partitioning.column_ids.size(); ++i) {
-    const std::string text = KeyColumnText(table, i);
-    const bool call = !text.starts_with('(') && text.ends_with(')') &&
-                      ClosingParenthesis(text, text.find('(')) == text.size() - 1;
-    parts.push_back(!KeyColumnOf(table, i).hidden || call ? text : "(" + text + ")");
-  }
-  const char strategy = table.partitioning.strategy;
-  return fmt::format("{} ({})",
-                     strategy == 'l'   ? "LIST"
-                     : strategy == 'r' ? "RANGE"
-                                       : "HASH",
-                     fmt::join(parts, ", "));
-}
-
 std::string BoundText(const TableDescriptor& table, const Partition& partition,
                       const FormatSettings& settings) {
   if (partition.is_default) return "DEFAULT";
@@ -259,23 +238,20 @@ std::string BoundText(const TableDescriptor& table, const Partition& partition,
                      fmt::join(RangeLiterals(types, partition.upper, settings), ", "));
 }
 
-std::string BoundCondition(const TableDescriptor& table, const Partition& partition,
-                           const FormatSettings& settings) {
+std::string BoundCondition(const TableDescriptor& table, std::span<const std::string> keys,
+                           const Partition& partition, const FormatSettings& settings) {
   std::vector<std::string> parts;
   if (partition.is_default) {
     for (const Partition& other : table.partitioning.partitions) {
-      if (!other.is_default) parts.push_back(BoundCondition(table, other, settings));
+      if (!other.is_default) parts.push_back(BoundCondition(table, keys, other, settings));
     }
     if (parts.size() > 1) return fmt::format("(NOT ({}))", fmt::join(parts, " OR "));
     return parts.empty() ? "" : "(NOT " + parts[0] + ")";
   }
-  if (table.partitioning.strategy == 'l') return ListCondition(table, partition, settings);
-  if (table.partitioning.strategy == 'r') return RangeCondition(table, partition, settings);
-  for (size_t i = 0; i < table.partitioning.column_ids.size(); ++i) {
-    parts.push_back(KeyColumnText(table, i));
-  }
+  if (table.partitioning.strategy == 'l') return ListCondition(table, keys, partition, settings);
+  if (table.partitioning.strategy == 'r') return RangeCondition(table, keys, partition, settings);
   return fmt::format("satisfies_hash_partition('{}'::oid, {}, {}, {})", table.id, partition.modulus,
-                     partition.remainder, fmt::join(parts, ", "));
+                     partition.remainder, fmt::join(keys, ", "));
 }
 
 SqlError NoPartitionError(const TableDescriptor& table, std::span<const Datum> key) {

@@ -35,14 +35,12 @@ const Partition* FindOverlap(const TableDescriptor& table, const Partition& adde
 // Inserts it at its place. REQUIRES: there is no overlap.
 void AddPartition(Partition added, TableDescriptor* table);
 
-// `RANGE (a, lower(b))`.
-std::string PartitionKeyText(const TableDescriptor& table);
 // `FOR VALUES IN (1, 2)`, `DEFAULT`.
 std::string BoundText(const TableDescriptor& table, const Partition& partition,
                       const FormatSettings& settings);
-// The bound as a condition; empty if the partition takes all rows.
-std::string BoundCondition(const TableDescriptor& table, const Partition& partition,
-                           const FormatSettings& settings);
+// The bound as a condition; empty if the partition takes all rows. `keys`: the key's parts as SQL.
+std::string BoundCondition(const TableDescriptor& table, std::span<const std::string> keys,
+                           const Partition& partition, const FormatSettings& settings);
 
 // 23514 for a key that no partition takes.
 SqlError NoPartitionError(const TableDescriptor& table, std::span<const Datum> key);

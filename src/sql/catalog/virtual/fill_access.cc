@@ -11,7 +11,6 @@
 #include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function_host.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -160,26 +159,6 @@ void FillDefaults(const VirtualContext& context, RowMaker& row) {
 
 // --- Policies ---
 
-// With the names of columns; types and functions stay by their ids, as in other expressions.
-std::string TextOf(const VirtualContext& context, const TableDescriptor& table,
-                   const StoredSql& condition) {
-  if (condition.is_query()) {
-    const std::string schema =
-        context.catalog->NameOf(TypeId::kRegNamespace, table.schema_id).value_or("");
-    const OuterTable outer{table.id, schema + "." + QuoteIdentifier(table.name)};
-    const std::string query =
-        DefinitionOf(context.snapshot, WithUses(condition), *context.catalog, outer);
-    const size_t begin = query.find(kPolicyQueryBegin) + kPolicyQueryBegin.size();
-    return "(" + query.substr(begin, query.rfind(kPolicyQueryLabel) - begin) + ")";
-  }
-  return condition.Printed([&](const Reference& name) -> std::string {
-    if (name.kind != Reference::Kind::kColumn) return ToMarker(name);
-    const int ordinal = name.id == table.id ? table.OrdinalOf(name.part) : -1;
-    if (ordinal < 0) return "?";
-    return QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
-  });
-}
-
 template <typename Fn>
 void ForEachPolicy(const VirtualContext& context, Fn fn) {
   ForEachTable(context, [&](const TableDescriptor& table) {
@@ -195,9 +174,9 @@ void FillPolicy(const VirtualContext& context, RowMaker& row) {
         .Char("polcmd", policy.command)
         .Bool("polpermissive", policy.permissive)
         .Set("polroles", Oids(policy.roles.empty() ? std::vector{kPublicRole} : policy.roles));
-    if (!policy.visible.empty()) row.Text("polqual", TextOf(context, table, policy.visible));
+    if (!policy.visible.empty()) row.Text("polqual", NodeTreeOf(table.id, policy.visible));
     if (!policy.allowed.empty()) {
-      row.Text("polwithcheck", TextOf(context, table, policy.allowed));
+      row.Text("polwithcheck", NodeTreeOf(table.id, policy.allowed));
     }
     row.Emit();
   });
@@ -221,7 +200,7 @@ const char* CommandOf(const Policy& policy) {
 void FillPolicies(const VirtualContext& context, RowMaker& row) {
   const SystemCatalog* const names = context.catalog;
   const auto shown = [&](const TableDescriptor& table, const StoredSql& condition) {
-    return ShownSql(TextOf(context, table, condition), *names);
+    return names->definition_texts()->Expression(condition, DefinitionPlace::In(table));
   };
   ForEachPolicy(context, [&](const TableDescriptor& table, const Policy& policy) {
     std::vector<Datum> roles;

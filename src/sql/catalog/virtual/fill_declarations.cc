@@ -1,7 +1,6 @@
 // information_schema: types, what is made of them, and what uses what.
 #include "sql/catalog/virtual/information_facts.h"
 #include "sql/catalog/virtual/virtual_fill.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/types/text/collation.h"
 
 namespace steno::sql {
@@ -124,7 +123,8 @@ void FillDomains(const VirtualContext& context, RowMaker& row) {
     namer.NameType(kUdt, type.base);
     SetTypeFacts(context, type.base, 0, row);
     if (!type.default_expr.empty()) {
-      row.Text("domain_default", ShownSql(type.default_expr, *context.catalog));
+      row.Text("domain_default",
+               context.catalog->definition_texts()->Expression(type.default_expr));
     }
     row.Emit();
   });

@@ -4,7 +4,6 @@
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/virtual/information_facts.h"
 #include "sql/catalog/virtual/virtual_fill.h"
-#include "sql/expr/stored_relations.h"
 
 namespace steno::sql {
 namespace {
@@ -122,9 +121,9 @@ void FillColumns(const VirtualContext& context, RowMaker& row) {
           .Text("is_generated", column.computed ? "ALWAYS" : "NEVER")
           .Text("is_updatable", table.is_virtual ? "NO" : "YES");
       if (column.computed) {
-        row.Text("generation_expression", ShownSql(column.default_expr, *names));
+        row.Text("generation_expression", names->definition_texts()->Default(column, table));
       } else if (!column.default_expr.empty()) {
-        row.Text("column_default", ShownSql(column.default_expr, *names));
+        row.Text("column_default", names->definition_texts()->Default(column, table));
       }
       SetIdentity(context, column, row);
       SetTypeFacts(context, column.type, column.domain, row);

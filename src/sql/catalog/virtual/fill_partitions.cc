@@ -12,17 +12,16 @@ void EmitPartitionedTable(const VirtualContext& context, const TableDescriptor& 
   std::vector<int64_t> numbers;
   std::vector<int64_t> classes;
   std::vector<int64_t> collations;
-  std::string expressions;
+  std::vector<const StoredSql*> expressions;
   for (const uint32_t id : by.column_ids) {
     const ColumnDescriptor& column = table.columns[static_cast<size_t>(table.OrdinalOf(id))];
     numbers.push_back(column.hidden ? 0 : id);
     classes.push_back(
         OperatorClassFor(kIndexMethods[by.strategy == 'h' ? 1 : 0].oid, "", column.type.id));
     collations.push_back(CollationOidOf(context, column.type.id, column.collation));
-    if (column.hidden)
-      expressions += (expressions.empty() ? "" : ", ") + column.default_expr.bytes();
+    if (column.hidden) expressions.push_back(&column.default_expr);
   }
-  if (!expressions.empty()) row.Text("partexprs", expressions);
+  if (!expressions.empty()) row.Text("partexprs", NodeTreeOf(table.id, expressions));
   const bool has_default = !by.partitions.empty() && by.partitions.back().is_default;
   row.Int("partrelid", table.id)
       .Char("partstrat", by.strategy)

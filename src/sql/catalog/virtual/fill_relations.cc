@@ -404,7 +404,7 @@ void FillAttrdef(const VirtualContext& context, RowMaker& row) {
       row.Int("oid", DefaultOid(table.id, column.id))
           .Int("adrelid", table.id)
           .Int("adnum", column.id)
-          .Text("adbin", column.default_expr.bytes())
+          .Text("adbin", NodeTreeOf(table.id, column.default_expr))
           .Emit();
     }
   });
@@ -416,7 +416,7 @@ void FillAttrdef(const VirtualContext& context, RowMaker& row) {
       row.Int("oid", DefaultOid(view.id, number))
           .Int("adrelid", view.id)
           .Int("adnum", number)
-          .Text("adbin", column.default_expr.bytes())
+          .Text("adbin", NodeTreeOf(view.id, column.default_expr))
           .Emit();
     }
   });
@@ -430,7 +430,7 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
       std::vector<int64_t> options;
       std::vector<int64_t> classes;
       std::vector<int64_t> collations;
-      std::string expressions;
+      std::vector<const StoredSql*> expressions;
       for (const IndexColumn& part : index.columns) {
         const ColumnDescriptor& column =
             table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
@@ -440,10 +440,7 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
         const NamedCollation* const named = ShownCollation(table, index, part);
         collations.push_back(CollationOidOf(context, column.type.id,
                                             named != nullptr ? named->oid : column.collation));
-        if (column.only_in_indexes()) {
-          expressions +=
-              (expressions.empty() ? "" : ", ") + TextInTable(column.default_expr, table);
-        }
+        if (column.only_in_indexes()) expressions.push_back(&column.default_expr);
         constexpr int kDescending = 1;  // INDOPTION_DESC
         constexpr int kNullsFirst = 2;
         options.push_back((part.descending ? kDescending : 0) +
@@ -451,11 +448,9 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
       }
       const auto width = static_cast<int64_t>(keys.size());
       keys.insert(keys.end(), index.included.begin(), index.included.end());
-      const std::string predicate = PredicateOf(table, index);
-      if (!expressions.empty()) row.Text("indexprs", expressions);
-      // Nobody wrote the one that keeps an unfilled inverted index empty.
-      const bool is_hidden = predicate == "false" && index.method != IndexMethodId::kBtree;
-      if (!predicate.empty() && !is_hidden) row.Text("indpred", predicate);
+      if (!expressions.empty()) row.Text("indexprs", NodeTreeOf(table.id, expressions));
+      if (const StoredSql* const predicate = PredicateOf(table, index))
+        row.Text("indpred", NodeTreeOf(table.id, *predicate));
       const auto key =
           std::ranges::find(table.constraints, index.id, &ConstraintDescriptor::index_id);
       const bool constrained = key != table.constraints.end();
@@ -523,7 +518,7 @@ void FillDomainConstraints(const VirtualContext& context, RowMaker& row) {
           .Emit();
     };
     for (const TypeDescriptor::Check& check : type.checks) {
-      row.Text("conbin", check.expr.bytes());
+      row.Text("conbin", NodeTreeOf(type.id, check.expr));
       emit(check.oid, check.name, 'c', check.validated);
     }
     if (type.not_null && ReportsVersion18(context.session)) {
@@ -590,7 +585,7 @@ void FillConstraint(const VirtualContext& context, RowMaker& row) {
       } else {
         row.Char("confupdtype", ' ').Char("confdeltype", ' ').Char("confmatchtype", ' ');
       }
-      if (HasCheck(c)) row.Text("conbin", TextInTable(c.check_expr, table));
+      if (HasCheck(c)) row.Text("conbin", NodeTreeOf(table.id, c.check_expr));
       row.Emit();
     }
   });

@@ -7,7 +7,6 @@
 #include "sql/catalog/replication/replication_records.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/types/lsn.h"
 
 namespace steno::sql {
@@ -65,7 +64,7 @@ void FillPublicationRel(const VirtualContext& context, RowMaker& row) {
     for (const Publication::Table& entry : one.tables) {
       const TableDescriptor* const table = FindTableById(context.snapshot, entry.table);
       if (table == nullptr) continue;
-      if (!entry.filter.empty()) row.Text("prqual", FilterText(entry, *table).bytes());
+      if (!entry.filter.empty()) row.Text("prqual", NodeTreeOf(table->id, entry.filter));
       if (!entry.columns.empty()) {
         row.Set("prattrs", Int2Vector({entry.columns.begin(), entry.columns.end()}));
       }
@@ -86,7 +85,8 @@ void FillPublicationTables(const VirtualContext& context, RowMaker& row) {
         if (lists_all ? IsShown(column) : covered.Publishes(column)) names.push_back(column.name);
       }
       if (!entry.filter.empty())
-        row.Text("rowfilter", ShownSql(FilterText(entry, table), *context.catalog));
+        row.Text("rowfilter", context.catalog->definition_texts()->Expression(
+                                  entry.filter, DefinitionPlace::In(table)));
       row.Text("pubname", one.name)
           .Text("schemaname", SchemaName(context.snapshot, table.schema_id))
           .Text("tablename", table.name)

@@ -15,7 +15,6 @@
 #include "sql/catalog/virtual/builtin_privilege_rows.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/function.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/types/extension_types.h"
 
 namespace steno::sql {
@@ -128,7 +127,7 @@ void FillTrigger(const VirtualContext& context, RowMaker& row) {
         .Set("tgattr", Int2Vector({trigger.columns.begin(), trigger.columns.end()}))
         .Text("tgargs", arguments);
     if (!trigger.condition.empty()) {
-      row.Text("tgqual", TriggerConditionOf(trigger, relation));
+      row.Text("tgqual", NodeTreeOf(IdOf(relation), trigger.condition));
     }
     if (!trigger.old_table.empty()) row.Text("tgoldtable", trigger.old_table);
     if (!trigger.new_table.empty()) row.Text("tgnewtable", trigger.new_table);
@@ -150,7 +149,6 @@ void FillTriggers(const VirtualContext& context, RowMaker& row) {
     const std::string schema = SchemaName(context.snapshot, SchemaOf(relation));
     const RoutineDescriptor* const function = FindRoutines(context, trigger.function);
     const std::string name = function == nullptr ? "" : std::string(RoutineName(*function));
-    const std::string text = TriggerTextOf(trigger, relation, "", name);
     for (const auto& [fires, event] :
          {std::pair(trigger.inserts, "INSERT"), std::pair(trigger.deletes, "DELETE"),
           std::pair(trigger.updates, "UPDATE")}) {
@@ -163,14 +161,15 @@ void FillTriggers(const VirtualContext& context, RowMaker& row) {
           .Text("event_object_schema", schema)
           .Text("event_object_table", NameOf(relation))
           .Int("action_order", ++counts[{IdOf(relation), event, trigger.timing, trigger.each_row}])
-          .Text("action_statement", text.substr(text.find("EXECUTE FUNCTION")))
+          .Text("action_statement", TriggerActionOf(trigger, name))
           .Text("action_orientation", trigger.each_row ? "ROW" : "STATEMENT")
           .Text("action_timing", trigger.timing == 'b'   ? "BEFORE"
                                  : trigger.timing == 'a' ? "AFTER"
                                                          : "INSTEAD OF");
       if (!trigger.condition.empty()) {
         row.Text("action_condition",
-                 ShownSql(TriggerConditionOf(trigger, relation), *context.catalog));
+                 context.catalog->definition_texts()->Expression(
+                     trigger.condition, {DefinitionPlace::Kind::kOldAndNew, relation}));
       }
       if (!trigger.old_table.empty()) row.Text("action_reference_old_table", trigger.old_table);
       if (!trigger.new_table.empty()) row.Text("action_reference_new_table", trigger.new_table);
@@ -184,9 +183,10 @@ std::string DataType(TypeId type) {
   return IsOwnType(type) ? "USER-DEFINED" : FormatType(type);
 }
 
-std::string PrintedSourceOf(const VirtualContext& context, const Routine& routine) {
+std::string PrintedSourceOf(const VirtualContext& context, const RoutineDescriptor& all,
+                            const Routine& routine) {
   if (!routine.has_standard_body()) return routine.source;
-  return WithPrintedBody(context.snapshot, routine, *context.catalog).body.bytes();
+  return context.catalog->definition_texts()->Body(all, routine);
 }
 
 // The functions of extensions are left out, since a database may not have created them.
@@ -225,7 +225,7 @@ void FillStandardRoutines(const VirtualContext& context, RowMaker& row) {
         .Text("routine_name", RoutineName(all))
         .Text("routine_type", routine.procedure ? "PROCEDURE" : "FUNCTION")
         .Text("routine_body", routine.plpgsql ? "EXTERNAL" : "SQL")
-        .Text("routine_definition", PrintedSourceOf(context, routine))
+        .Text("routine_definition", PrintedSourceOf(context, all, routine))
         .Text("external_language", routine.plpgsql ? "PLPGSQL" : "SQL")
         .Text("parameter_style", "GENERAL")
         .Text("is_deterministic", routine.volatility == 'i' ? "YES" : "NO")
@@ -259,7 +259,8 @@ void FillParameters(const VirtualContext& context, RowMaker& row) {
           .Text("data_type", DataType(parameter.type.id));
       if (!parameter.name.empty()) row.Text("parameter_name", parameter.name);
       if (!parameter.default_expr.empty())
-        row.Text("parameter_default", ShownSql(parameter.default_expr, *context.catalog));
+        row.Text("parameter_default", context.catalog->definition_texts()->Expression(
+                                          parameter.default_expr, {}, {.on_lines = false}));
       if (const TypeInfo* type = FindType(parameter.type.id)) row.Text("udt_name", type->name);
       row.Emit();
     }
@@ -354,7 +355,7 @@ void FillOwnRoutines(const VirtualContext& context, RowMaker& row) {
         .Int("prorettype", static_cast<int64_t>(ResultOf(routine)))
         .Text("prosrc", routine.source);
     SetParameters(routine, row);
-    if (routine.has_standard_body()) row.Text("prosqlbody", PrintedSourceOf(context, routine));
+    if (routine.has_standard_body()) row.Text("prosqlbody", NodeTreeOf(routine.oid, routine.body));
     std::vector<std::string> settings;
     settings.reserve(routine.settings.size());
     for (const auto& [name, value] : routine.settings) {

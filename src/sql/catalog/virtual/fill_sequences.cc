@@ -197,9 +197,13 @@ void EmitGroupingKeys(const VirtualContext& context, DescriptorId view, RowMaker
     EmitDependency({kRewriteClass, RuleOid(view)}, {kConstraintClass, key}, 'n', row);
 }
 
-// Likewise for a standard body and the keys that it names in ON CONFLICT ON CONSTRAINT.
+// Likewise for a standard body, also with the keys that it names in ON CONFLICT ON CONSTRAINT.
 void EmitNamedKeys(const VirtualContext& context, const Routine& routine, RowMaker& row) {
   std::set<uint32_t> keys;
+  if (routine.has_standard_body()) {
+    for (const uint32_t key : context.catalog->relation_facts()->KeysGroupedBy(routine.oid))
+      keys.insert(key);
+  }
   for (const Reference& name : routine.body.References()) {
     const TableDescriptor* const table = FindTableById(context.snapshot, name.id);
     if (table == nullptr) continue;

@@ -6,9 +6,8 @@
 #include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/virtual/virtual_fill.h"
-#include "sql/expr/pretty_text.h"
+#include "sql/expr/extension_names.h"
 #include "sql/parser/parser.h"
-#include "sql/stored/row_lists.h"
 
 namespace steno::sql {
 namespace {
@@ -38,47 +37,26 @@ std::string ColumnList(const TableDescriptor& table, const std::vector<uint32_t>
   return out;
 }
 
-// Whether the text is a call alone, which needs no parentheses among the columns of an index.
-bool IsCall(std::string_view text) {
-  const size_t open = text.find('(');
-  return open != std::string_view::npos && open > 0 &&
-         text.substr(0, open).find(' ') == std::string_view::npos &&
-         ClosingParenthesis(text, open) == text.size() - 1;
-}
-
-// Takes the collation off "(a COLLATE x)", as indexes have it behind the expression. "": there is
-// none.
-std::string TakeCollation(std::string* expr) {
-  const size_t at = FindOuterCollation(*expr);
-  if (at == std::string::npos) return "";
-  std::string collation = expr->substr(at, expr->size() - 1 - at);
-  *expr = expr->substr(1, at - 1);
-  return collation;
+// Returns the schema that the session needs before the operator class of an extension.
+std::string PrefixOfOperatorClass(const IndexDescriptor& index, std::string_view name,
+                                  const RegNames& names) {
+  if (IsVectorMethod(MethodOf(index).name)) return ExtensionPrefix("vector", names);
+  return name.ends_with("_trgm_ops") ? ExtensionPrefix("pg_trgm", names) : "";
 }
 
 // `whole`: as it stands in the definition of the index, with its order.
 std::string IndexColumnText(const TableDescriptor& table, const IndexDescriptor& index,
-                            const IndexColumn& part, bool whole, bool pretty) {
+                            const IndexColumn& part, bool whole, bool pretty,
+                            const DefinitionTexts& texts) {
   const ColumnDescriptor& column =
       table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
-  std::string out = QuoteIdentifier(column.name);
-  std::string collation;
-  if (column.only_in_indexes()) {
-    std::string expr = TextInTable(column.default_expr, table);
-    collation = TakeCollation(&expr);
-    const bool plain = std::ranges::any_of(table.columns, [&](const ColumnDescriptor& other) {
-      return !other.hidden && QuoteIdentifier(other.name) == expr;
-    });
-    out = pretty ? PrettyText(expr) : expr;
-    if (!plain && !IsCall(out)) out = "(" + out + ")";
-  }
+  auto [out, collation] = texts.Key(column, table, pretty);
   if (!whole) return out;
   if (const NamedCollation* const named = ShownCollation(table, index, part))
     collation = " COLLATE " + QuoteIdentifier(named->name);
   out += collation;
-  if (const std::string_view given = part.operator_class; !given.empty()) {
-    out.append(" ").append(given);
-  }
+  if (const std::string_view given = part.operator_class; !given.empty())
+    out.append(" ").append(PrefixOfOperatorClass(index, given, texts.names())).append(given);
   if (part.descending) out += " DESC";
   if (part.nulls_moved) out += part.descending ? " NULLS LAST" : " NULLS FIRST";
   return out;
@@ -89,25 +67,27 @@ std::string IncludeText(const TableDescriptor& table, const IndexDescriptor* ind
   return " INCLUDE (" + ColumnList(table, index->included) + ")";
 }
 
-}  // namespace
-
-std::string TextInTable(const StoredSql& sql, const TableDescriptor& table) {
-  // A partition's list has the order of its parent, which "t.*" might not mean.
-  bool has_other_order = false;
-  if (table.partition_of != 0 && sql.Find(Reference::Kind::kWholeRow).has_value()) {
-    std::vector<std::string> own;
-    for (const ColumnDescriptor& column : table.columns) {
-      if (!column.hidden) own.push_back(QuoteIdentifier(column.name));
-    }
-    WithRowListsChanged(sql, [&](const RowList* list) { has_other_order |= list->columns != own; });
-  }
-  return WithWholeRowsShown(sql.bytes(), has_other_order ? "" : QuoteIdentifier(table.name));
+std::string PredicateText(const TableDescriptor& table, const IndexDescriptor& index, bool pretty,
+                          const DefinitionTexts& texts) {
+  const StoredSql* const predicate = PredicateOf(table, index);
+  if (predicate == nullptr) return "";
+  return texts.Expression(*predicate, DefinitionPlace::In(table), {.pretty = pretty});
 }
 
-std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index) {
-  if (!index.partial()) return "";
+}  // namespace
+
+const StoredSql* PredicateOf(const TableDescriptor& table, const IndexDescriptor& index) {
+  if (!index.partial()) return nullptr;
   const auto ordinal = static_cast<size_t>(table.OrdinalOf(index.predicate_column));
-  return TextInTable(table.columns[ordinal].default_expr, table);
+  const StoredSql& predicate = table.columns[ordinal].default_expr;
+  // This one keeps an unfilled inverted index empty.
+  const bool is_own =
+      index.method != IndexMethodId::kBtree && predicate == StoredSql::Expression("false");
+  return is_own ? nullptr : &predicate;
+}
+
+std::string CheckText(std::string_view condition, bool validated) {
+  return fmt::format("CHECK ({}){}", condition, validated ? "" : " NOT VALID");
 }
 
 void ForEachTable(const VirtualContext& context,
@@ -181,30 +161,24 @@ Datum OidVector(const std::vector<int64_t>& oids) {
 
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                               const IndexDescriptor& index, int column, bool pretty,
-                              std::string_view vector_prefix, bool omits_schema) {
+                              const DefinitionTexts& texts, bool omits_schema) {
   if (column > 0) {
     const auto at = static_cast<size_t>(column - 1);
     if (at < index.columns.size())
-      return IndexColumnText(table, index, index.columns[at], false, pretty);
+      return IndexColumnText(table, index, index.columns[at], false, pretty, texts);
     const size_t included = at - index.columns.size();
     return included < index.included.size() ? ColumnList(table, {index.included[included]}) : "";
   }
   std::string columns;
   for (const IndexColumn& part : index.columns) {
-    columns += (columns.empty() ? "" : ", ") + IndexColumnText(table, index, part, true, pretty);
-  }
-  if (IsVectorMethod(MethodOf(index).name)) {
-    const size_t class_size = index.columns[0].operator_class.size();
-    if (class_size > 0) columns.insert(columns.size() - class_size, vector_prefix);
+    columns +=
+        (columns.empty() ? "" : ", ") + IndexColumnText(table, index, part, true, pretty, texts);
   }
   std::string relation = QuoteIdentifier(table.name);
   if (!omits_schema)
     relation = QuoteIdentifier(SchemaName(snapshot, table.schema_id)) + "." + relation;
   if (table.is_partitioned()) relation.insert(0, "ONLY ");
-  std::string predicate = PredicateOf(table, index);
-  // Nobody wrote the one that keeps an unfilled inverted index empty.
-  if (predicate == "false" && index.method != IndexMethodId::kBtree) predicate.clear();
-  if (pretty) predicate = PrettyText(predicate);
+  std::string predicate = PredicateText(table, index, pretty, texts);
   if (!predicate.empty()) predicate = " WHERE " + predicate;
   if (index.nulls_not_distinct) predicate.insert(0, " NULLS NOT DISTINCT");
   std::string options;
@@ -222,27 +196,28 @@ namespace {
 
 // EXCLUDE USING gist (room WITH =, during WITH &&) WHERE (..).
 std::string ExclusionText(const TableDescriptor& table, const ConstraintDescriptor& constraint,
-                          bool pretty) {
+                          bool pretty, const DefinitionTexts& texts) {
   const IndexDescriptor& index = *table.FindIndex(constraint.index_id);
   std::string out = fmt::format("EXCLUDE USING {} (", MethodOf(index).name);
   for (size_t i = 0; i < constraint.column_ids.size(); ++i) {
     const auto part =
         std::ranges::find(index.columns, constraint.column_ids[i], &IndexColumn::column_id);
     if (part == index.columns.end()) continue;
-    out += (i == 0 ? "" : ", ") + IndexColumnText(table, index, *part, /*whole=*/true, pretty) +
-           " WITH " + constraint.operators[i];
+    out += (i == 0 ? "" : ", ") +
+           IndexColumnText(table, index, *part, /*whole=*/true, pretty, texts) + " WITH " +
+           constraint.operators[i];
   }
   out += ")" + IncludeText(table, &index);
-  const std::string predicate = PredicateOf(table, index);
+  const std::string predicate = PredicateText(table, index, pretty, texts);
   if (predicate.empty()) return out;
-  return out + " WHERE (" + (pretty ? PrettyText(predicate) : predicate) + ")";
+  return out + " WHERE (" + predicate + ")";
 }
 
 }  // namespace
 
 std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                                    const ConstraintDescriptor& constraint, bool pretty,
-                                   const RegNames& names) {
+                                   const DefinitionTexts& texts) {
   const std::string columns = ColumnList(table, constraint.column_ids);
   const std::string timing = std::string(constraint.deferrable ? " DEFERRABLE" : "") +
                              (constraint.initially_deferred ? " INITIALLY DEFERRED" : "");
@@ -254,20 +229,19 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
       return (index->nulls_not_distinct ? "UNIQUE NULLS NOT DISTINCT (" : "UNIQUE (") + columns +
              ")" + IncludeText(table, index) + timing;
     case ConstraintDescriptor::Kind::kCheck:
-      return "CHECK (" +
-             OnLines(pretty ? PrettyText(TextInTable(constraint.check_expr, table))
-                            : TextInTable(constraint.check_expr, table)) +
-             ")" + (constraint.validated ? "" : " NOT VALID");
+      return CheckText(
+          texts.Expression(constraint.check_expr, DefinitionPlace::In(table), {.pretty = pretty}),
+          constraint.validated);
     case ConstraintDescriptor::Kind::kExclusion:
-      return ExclusionText(table, constraint, pretty) + timing;
+      return ExclusionText(table, constraint, pretty, texts) + timing;
     case ConstraintDescriptor::Kind::kForeignKey:
       break;
   }
   const TableDescriptor* referenced = FindTableById(snapshot, constraint.referenced_table);
   std::string text = "FOREIGN KEY (" + columns + ") REFERENCES ";
   if (referenced != nullptr) {
-    text += names.NameOf(TypeId::kRegClass, referenced->id).value_or(referenced->name) + "(" +
-            ColumnList(*referenced, constraint.referenced_column_ids) + ")";
+    text += texts.names().NameOf(TypeId::kRegClass, referenced->id).value_or(referenced->name) +
+            "(" + ColumnList(*referenced, constraint.referenced_column_ids) + ")";
   }
   if (constraint.match_full) text += " MATCH FULL";
   if (*ActionName(constraint.on_update) != '\0') {

@@ -19,7 +19,6 @@
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/operator_table.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/geometry/shape.h"
 #include "sql/types/range/multirange.h"
@@ -69,8 +68,9 @@ void EmitOwnType(const VirtualContext& context, const TypeDescriptor& type, RowM
     row.Int("typbasetype", static_cast<int64_t>(Uncollated(base)))
         .Bool("typnotnull", type.not_null);
     if (!type.default_expr.empty()) {
-      row.Text("typdefaultbin", type.default_expr.bytes())
-          .Text("typdefault", ShownSql(type.default_expr, *context.catalog));
+      row.Text("typdefaultbin", NodeTreeOf(type.id, type.default_expr))
+          .Text("typdefault", context.catalog->definition_texts()->Expression(type.default_expr, {},
+                                                                              {.on_lines = false}));
     }
     if (ArrayOf(type.base.id) == TypeId::kInvalid) return row.Emit();
   }

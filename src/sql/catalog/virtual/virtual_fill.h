@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/catalog/describe/definition_texts.h"
 #include "sql/catalog/own_aliases.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/types/values.h"
@@ -75,6 +76,7 @@ void ForEachSequence(const VirtualContext& context,
 void ForEachView(const VirtualContext& context,
                  const std::function<void(const ViewDescriptor&)>& fn);
 
+// These two serve DefinitionTexts where it cannot bind.
 // The query as the catalog keeps it, with the names that all has now.
 std::string DefinitionOf(const CatalogSnapshot& snapshot, const StoredQuery& query,
                          const RegNames& names, const OuterTable& outer = {});
@@ -158,10 +160,8 @@ inline bool IsShown(const ColumnDescriptor& c) {
 // The unique index of the parent that the foreign key refers to; null where it is not found.
 const IndexDescriptor* ReferencedIndexOf(const CatalogSnapshot& snapshot,
                                          const ConstraintDescriptor& constraint);
-// The condition of a partial index; "": it has all rows.
-std::string PredicateOf(const TableDescriptor& table, const IndexDescriptor& index);
-// Returns a check or an index expression with the table's name for its whole rows.
-std::string TextInTable(const StoredSql& sql, const TableDescriptor& table);
+// Returns null if the index has all rows, or if nobody wrote its condition.
+const StoredSql* PredicateOf(const TableDescriptor& table, const IndexDescriptor& index);
 // The hidden key's index is nobody's business, nor are those made for foreign keys.
 bool IsShown(const TableDescriptor& table, const IndexDescriptor& index);
 // Also true of the index of a deferrable key.
@@ -172,10 +172,11 @@ Datum OidVector(const std::vector<int64_t>& oids);
 // CREATE UNIQUE INDEX .. / PRIMARY KEY (..): the texts of pg_get_indexdef and pg_get_constraintdef.
 std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                               const IndexDescriptor& index, int column, bool pretty,
-                              std::string_view vector_prefix, bool omits_schema = false);
+                              const DefinitionTexts& texts, bool omits_schema = false);
 std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableDescriptor& table,
                                    const ConstraintDescriptor& constraint, bool pretty,
-                                   const RegNames& names);
+                                   const DefinitionTexts& texts);
+std::string CheckText(std::string_view condition, bool validated);
 
 // Returns 0 if there is none. `arguments` select among the overloads of a built-in function.
 uint32_t OidOfStoredFunction(const StoredSql& name, std::span<const TypeId> arguments);

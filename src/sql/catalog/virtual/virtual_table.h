@@ -60,7 +60,7 @@ bool ShowsLastValues(const VirtualTable& table);
 std::vector<Row> FillVirtualTable(const VirtualTable& table, const VirtualContext& context);
 
 // The catalog as functions see it, over a snapshot. Both must outlive the result. Without `texts`
-// the queries of views read as the catalog keeps them.
+// definitions read as the catalog keeps them.
 std::unique_ptr<SystemCatalog> MakeSystemCatalog(const CatalogSnapshot* snapshot,
                                                  const FunctionHost* session,
                                                  QueryTextsMaker texts = nullptr);

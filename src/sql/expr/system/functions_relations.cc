@@ -31,15 +31,15 @@ uint32_t FirstOid(const CallFrame& f) {
   return static_cast<uint32_t>(f.arg(0).as_int());
 }
 
-Datum DefinitionOrNull(const CallFrame& f, const std::optional<std::string>& text) {
+Datum DefinitionOrNull(const std::optional<std::string>& text) {
   if (!text.has_value()) return Datum::Null();
-  return Datum::String(ShownSql(*text, *f.context.catalog));
+  return Datum::String(*text);
 }
 Datum PartitionKeyDefinition(CallFrame& f, const RelationFacts& facts) {
-  return DefinitionOrNull(f, facts.PartitionKey(FirstOid(f)));
+  return DefinitionOrNull(facts.PartitionKey(FirstOid(f)));
 }
 Datum PartitionConstraintDefinition(CallFrame& f, const RelationFacts& facts) {
-  return DefinitionOrNull(f, facts.PartitionCondition(FirstOid(f), *f.context.settings));
+  return DefinitionOrNull(facts.PartitionCondition(FirstOid(f), *f.context.settings));
 }
 
 // The relation itself first.
@@ -114,7 +114,7 @@ Datum MethodHasProperty(CallFrame& f, const RelationFacts& facts) {
   return has.has_value() ? Datum::Bool(*has) : Datum::Null();
 }
 Datum ArgumentDefault(CallFrame& f, const RelationFacts& facts) {
-  return DefinitionOrNull(f, facts.ParameterDefault(FirstOid(f), f.arg(1).as_int()));
+  return DefinitionOrNull(facts.ParameterDefault(FirstOid(f), f.arg(1).as_int()));
 }
 
 Datum CollationForValue(CallFrame& f, const RelationFacts& facts) {

@@ -1,0 +1,38 @@
+// What the printer needs to know about the members of a FROM clause. Internal to the module. Pure.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "sql/binder/stored/query_log.h"
+#include "sql/parser/ast.h"
+
+namespace steno::sql {
+
+// In the order of the text, without the joins.
+std::vector<const ast::TableRef*> MembersOfFrom(const std::vector<ast::TableRefPtr>& from);
+
+// Whether the expression uses columns of `members`, and so needs LATERAL beside them.
+bool UsesMembers(const Expr& e, const std::set<const ast::TableRef*>& members, const QueryLog& log);
+
+// Gives the columns of each member names that differ from each other. A column that was added
+// after the definition also makes way for a name that USING looks for.
+class ColumnAliases {
+ public:
+  explicit ColumnAliases(const QueryLog* log) : log_(*log) {}
+
+  void Assign(const std::vector<ast::TableRefPtr>& from);
+  // REQUIRES: the log has the member, and its FROM was assigned.
+  const ast::Names& Of(const ast::TableRef& member) const { return names_.at(&member); }
+  const std::string& Of(const QueryLog::Part& part) const;
+
+ private:
+  void Assign(const ast::TableRef& ref, std::set<std::string> merged);
+
+  const QueryLog& log_;
+  std::map<const ast::TableRef*, ast::Names> names_;
+};
+
+}  // namespace steno::sql

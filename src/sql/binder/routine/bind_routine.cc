@@ -23,6 +23,7 @@
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
@@ -160,15 +161,34 @@ SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
   return context.mode.in_stored_text ? WithoutDeclaredRules(std::move(arg)) : arg;
 }
 
+// A standard body was bound when it was created, so it does not see the "C" of an argument. Indexes
+// may rely on release 0.5, in which it saw one that was written.
+SqlResult<ExprPtr> AsSeenByStandardBody(const BindContext& context, ExprPtr arg) {
+  const bool runs =
+      !context.mode.in_stored_text && !context.mode.prints() && context.names == nullptr;
+  if (runs && CollationOf(arg->type.id) == kCCollation) {
+    ASSIGN_OR_RETURN(const bool follows_old, FollowsOldNames(context.view));
+    // An explicit collation would show through the argument.
+    const auto weaken = [](const ExprPtr& e) -> ExprPtr {
+      if (!IsCollate(*e)) return nullptr;
+      auto weak = std::make_shared<Expr>(*e);
+      weak->implicit = true;
+      return weak;
+    };
+    if (!follows_old) arg = WithRules(Rewrite(arg, weaken), Collation::kDefault);
+  }
+  return WithoutDeclaredRules(std::move(arg));
+}
+
 // Gives the "C" of their parameters' domains to the arguments that have no collation of their own.
-// A standard body was bound when it was created, so it does not see the "C" of a column.
 SqlResult<ExprList> WithCollationsOfDomains(BindContext& context, ExprList args,
                                             const CallCandidate& found) {
   for (size_t i = 0; i < found.domains.size(); ++i) {
     ASSIGN_OR_RETURN(const DescriptorId collation,
                      CollationOfDomain(found.types[i], found.domains[i], context.view));
-    if (collation == 0 && found.routine->has_standard_body())
-      args[i] = WithoutDeclaredRules(std::move(args[i]));
+    if (collation == 0 && found.routine->has_standard_body()) {
+      ASSIGN_OR_RETURN(args[i], AsSeenByStandardBody(context, args[i]));
+    }
     if (collation == 0 || IsCollated(args[i]->type.id) || CollationOfExpr(*args[i]).oid != 0)
       continue;
     ASSIGN_OR_RETURN(const ExprPtr arg, CoerceArgument(context, args[i], found.types[i]));

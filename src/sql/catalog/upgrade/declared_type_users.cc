@@ -159,7 +159,12 @@ bool DependsOnLetters(const ObjectOutline& one) {
   static constexpr std::string_view kNames[] = {"lower", "upper",   "initcap",  "casefold",
                                                 "ilike", "similar", "substring"};
   static constexpr std::string_view kParts[] = {"~", "regex", "iclike", "icnlike"};
-  const std::string_view source = one.sources;
+  std::string text = one.sources;
+  if (AsRoutine(one.object) != nullptr) {
+    // A standard body stops seeing the "C" that a string body writes on its argument.
+    for (const StoredSql& sql : one.stored) text += absl::AsciiStrToLower(sql.bytes()) + "\n";
+  }
+  const std::string_view source = text;
   return std::ranges::any_of(kNames, [source](auto name) { return HasName(source, name); }) ||
          std::ranges::any_of(
              kParts, [source](auto part) { return source.find(part) != std::string_view::npos; });

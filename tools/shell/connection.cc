@@ -66,8 +66,8 @@ std::string AuthoritiesOf(const ConnectionOptions& options) {
 
 // Returns the directory if `certificate` is the file that --certs-dir takes for the role, or "".
 std::string CertsDirOf(const std::string& certificate, const std::string& role) {
-  const std::string name = tls::FilesOfClient("", role).certificate;
-  return certificate.ends_with(name) ? certificate.substr(0, certificate.size() - name.size()) : "";
+  const std::string dir = certificate.substr(0, certificate.rfind('/'));
+  return tls::FilesOfClient(dir, role).certificate == certificate ? dir : "";
 }
 
 std::string AsKeyword(std::string_view keyword, const std::string& value) {

@@ -90,6 +90,7 @@ int HostFlags::Resolve() {
   sql.url = url;
   sql.certs_dir = certs_dir;
   sql.program = "steno";
+  named_host = url.empty() ? parts.host : shell::PartOfUrl(url, "host").value_or("");
   if (url.empty()) {
     // If neither answers, the command itself reports it, or waits for the node.
     if (parts.port == kDefaultPort || ProbeNode(host, certificates()).has_value() ||
@@ -107,6 +108,7 @@ int HostFlags::Resolve() {
     return kExitFailed;
   }
   host = *address;
+  named_sql_port = url.empty() ? parts.port : shell::PartOfUrl(url, "port").value_or("");
   return 0;
 }
 

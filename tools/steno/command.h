@@ -25,6 +25,9 @@ struct HostFlags {
   bool insecure = false;
   std::string port = {};
   std::string url = {};
+  // Set by Resolve: the host that the flags have named, and its port if that is the SQL port.
+  std::string named_host = {};
+  std::string named_sql_port = {};
   void AddTo(CLI::App* command);
   // Makes `host` the node's inter-node address, whichever of its addresses the flags name. Returns
   // 0, or an exit code after saying why.

@@ -81,7 +81,16 @@ absl::StatusOr<shell::ConnectionOptions> SqlOf(const HostFlags& host, const std:
   options.database = shell::PartOfUrl(host.url, "dbname").value_or("");
   if (!host.insecure) options.certs_dir = host.certs_dir;
   options.program = program;
-  return options;
+  // Behind a Service or a balancer, the certificate may lack the name that the node advertises.
+  shell::ConnectionOptions named = options;
+  if (!host.named_host.empty()) named.host = host.named_host;
+  if (!host.named_sql_port.empty()) named.port = host.named_sql_port;
+  if (named.host == options.host && named.port == options.port) return options;
+  // Without a port from the user, another cluster may answer at that host. So it comes last,
+  // and never with --insecure, where no certificate would tell that.
+  if (host.named_sql_port.empty() && (host.insecure || shell::Connection().Open(options).empty()))
+    return options;
+  return shell::Connection().Open(named).empty() ? named : options;
 }
 
 }  // namespace steno::tool

@@ -22,7 +22,8 @@ std::string CheckUrl(const std::string& url);
 // the command.
 void AddSqlAddress(CLI::App* command, shell::ConnectionOptions* connection);
 
-// root's connection for SQL to the node that `host` names by its address for nodes.
+// root's connection for SQL: by the name that the user gave, or by the one that the node
+// advertises, whichever works.
 absl::StatusOr<shell::ConnectionOptions> SqlOf(const HostFlags& host, const std::string& program);
 
 }  // namespace steno::tool

@@ -12,6 +12,7 @@
 #include "base/log.h"
 #include "base/status_macros.h"
 #include "net/tls/context_extras.h"
+#include "net/tls/inspect.h"
 #include "net/tls/x509.h"
 
 namespace steno::tls {
@@ -320,8 +321,14 @@ Files FilesOfNode(const std::string& dir) {
 }
 
 Files FilesOfClient(const std::string& dir, const std::string& role) {
-  return {absl::StrCat(dir, "/ca.crt"), absl::StrCat(dir, "/client.", role, ".crt"),
-          absl::StrCat(dir, "/client.", role, ".key")};
+  const std::string authorities = absl::StrCat(dir, "/ca.crt");
+  std::string stem = absl::StrCat(dir, "/client.", role);
+  if (!dir.empty() && !Exists(stem + ".crt")) {
+    // The directory may be a node's, or another role's.
+    const auto facts = InspectFile(dir + "/tls.crt", RevocationListOf(authorities));
+    if (facts.ok() && !facts->is_node && facts->name == role) stem = dir + "/tls";
+  }
+  return {authorities, stem + ".crt", stem + ".key"};
 }
 
 PemFiles PemFiles::Read(const Files& paths) {

@@ -38,7 +38,7 @@ struct Files {
   std::string key;
 };
 Files FilesOfNode(const std::string& dir);
-// client.ROLE.crt and client.ROLE.key.
+// client.ROLE.crt and client.ROLE.key, or else tls.crt and tls.key if they are the role's.
 Files FilesOfClient(const std::string& dir, const std::string& role);
 
 struct PemFiles {

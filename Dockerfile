@@ -15,9 +15,10 @@ FROM scratch AS package
 COPY --from=build /source/build/steno_*.deb /
 
 FROM debian:12-slim
+# `steno restore --database` runs pg_dump and psql.
 RUN --mount=type=bind,from=package,target=/package \
     apt-get update && \
-    apt-get install -y --no-install-recommends /package/steno_*.deb && \
+    apt-get install -y --no-install-recommends /package/steno_*.deb postgresql-client && \
     rm -rf /var/lib/apt/lists/* /var/cache/apt /var/log/apt /var/log/dpkg.log && \
     install -d -o 10001 -g 10001 -m 0700 /var/lib/steno
 ENV STENO_STORE=/var/lib/steno/data

@@ -5,15 +5,18 @@
 nodes: 3
 # Built from the Dockerfile, and pushed to where the cluster finds it.
 image: steno:0.5.0
+# While this equals `image`, a Job finalizes the upgrade once all nodes run it. That cannot be undone.
+finalize: ""
 # For a new cluster. "postgres": READ COMMITTED and version 18. Choose it if your applications do not
 # retry after SQLSTATE 40001, because they can lose data at SERIALIZABLE, which "steno" gives.
 defaults: steno
 
-# Secrets with the files that `steno cert` makes (docs/kubernetes.md).
+# Secrets with the files that `steno cert` makes, or with ca.crt, tls.crt and tls.key as cert-manager
+# writes them (docs/kubernetes.md).
 tls:
   # ca.crt, node.crt and node.key: all nodes show the same certificate, to clients and each other.
   nodeSecret: ""
-  # ca.crt, client.root.crt and client.root.key, for the Job that makes the cluster.
+  # ca.crt, client.root.crt and client.root.key, for the Jobs.
   rootSecret: ""
 # A Secret whose key `password` becomes that of root when the cluster is made; a later change there
 # changes nothing. "": root has no password, and a certificate alone.
@@ -32,7 +35,9 @@ resources:
   limits: {memory: 1Gi}
 # Of each pod; block storage that one machine mounts. className "" is the cluster's default.
 storage:
+  # Kubernetes refuses to change this later. Set enlargeTo instead, if the class allows expansion.
   size: 10Gi
+  enlargeTo: ""
   className: ""
 
 # How clients reach the nodes: the Service RELEASE-sql, port 5432. NodePort and LoadBalancer keep the
@@ -55,6 +60,8 @@ drain:
   # Before both: how long a deleted pod keeps running while another node is down or catching up, so
   # that an update does not cost the quorum. After that it stops regardless. 0 turns the wait off.
   replicaWait: 3600
+  # How long a pod above `nodes` keeps running after its deletion, while it hands over its data.
+  removalWait: 86400
 
 # Copies of all data in an S3 store: no backups unless `to` says s3://BUCKET/PREFIX.
 backup:
@@ -81,6 +88,16 @@ backup:
   incremental: "*/5 * * * *"
   # Seconds after which a Job is ended, so that one that cannot start blocks no later one. 0: never.
   deadline: {full: 82800, incremental: 3600}
+
+# While `from` is set, a Job runs `steno restore` once, with the Secrets of `backup`: of one table or
+# database, or else of everything into a new cluster. Clear it afterwards, or a change of the image
+# runs the Job again.
+restore:
+  from: ""
+  at: ""
+  table: ""
+  database: ""
+  as: ""
 
 # Only pods of this release reach the port between nodes. Needs a network that knows policies.
 networkPolicy: true

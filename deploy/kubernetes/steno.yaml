@@ -6,7 +6,7 @@
 # First create the Secrets steno-node, steno-root and steno-password, as docs/kubernetes.md shows.
 # Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: c1846c723e16efe3
+# Digest: 1844eb316ed692a1
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -90,6 +90,43 @@ spec:
     - {name: nodes, port: 26257, targetPort: nodes}
 ---
 # Source: steno/templates/services.yaml
+# For the preStop hook: a pod above this one is surplus. A pod cannot read the StatefulSet, and the
+# number of nodes in its specification would restart it whenever that changes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: steno-last
+  labels:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+    app.kubernetes.io/component: node
+    statefulset.kubernetes.io/pod-name: steno-2
+  ports:
+    - {name: nodes, port: 26257, targetPort: nodes}
+---
+# Source: steno/templates/services.yaml
+# For a decommissioned node that starts: this name resolves while the Job that removes nodes runs.
+apiVersion: v1
+kind: Service
+metadata:
+  name: steno-removal
+  labels:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+spec:
+  clusterIP: None
+  selector:
+    app.kubernetes.io/name: steno
+    app.kubernetes.io/instance: steno
+    app.kubernetes.io/component: scale-down
+---
+# Source: steno/templates/services.yaml
 # For clients: any node that is ready.
 apiVersion: v1
 kind: Service
@@ -136,7 +173,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes would set STENO_PORT and others like it, which are no settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 3660
+      terminationGracePeriodSeconds: 86460
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -166,14 +203,26 @@ spec:
       containers:
         - name: steno
           image: steno:0.5.0
-          # Only a shell can leave the locality out if the pod has no zone. settings.locality comes first.
           command:
             - bash
             - -c
-            - >-
-              [[ -v STENO_LOCALITY || -z $POD_REGION ]] || export STENO_REGION=${STENO_REGION-$POD_REGION};
+            - |
+              #!/bin/bash
+              # The command of a node's container.
+              set -e
+              # A pod that is added again gets the volume of a decommissioned node, and joins as a new one. It
+              # must not do so while the Job that has removed it still runs, because it is about to be deleted.
+              if [[ -e $STENO_STORE/DECOMMISSIONED ]] && ! getent hosts "$1-removal.$POD_NAMESPACE.svc"; then
+                # The store is kept: that of a node which was given up as lost may have the last copy of a range.
+                rm -rf "$STENO_STORE.decommissioned"
+                mv "$STENO_STORE" "$STENO_STORE.decommissioned"
+              fi
+              shift
+              # The locality is left out if the pod has no zone. settings.locality comes first.
+              [[ -v STENO_LOCALITY || -z $POD_REGION ]] || export STENO_REGION=${STENO_REGION-$POD_REGION}
               STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
-            - steno
+            - start-node
+            - "steno"
           args: [start]
           ports:
             - {name: sql, containerPort: 5432}
@@ -200,7 +249,7 @@ spec:
             - {name: STENO_DRAIN_WAIT, value: "10"}
             - {name: STENO_DRAIN_TIMEOUT, value: "30000"}
           # The StatefulSet controller ignores the disruption budget: it deletes the highest outdated pod
-          # even if a lower one is down or catching up.
+          # even if a lower one is down or catching up, and all surplus pods at once.
           lifecycle:
             preStop:
               exec:
@@ -211,17 +260,41 @@ spec:
                     #!/bin/bash
                     # The preStop hook: delays SIGTERM while the cluster cannot spare this node, which keeps voting.
                     set -u
-                    ready_service=$1 # resolves to the pods that are ready and not terminating
-                    limit_s=$2
-                    patience_s=$3 # outlasts an election or a slow answer, which briefly hide a reason to wait
+                    release=$1
+                    removal_s=$2
+                    limit_s=$3
+                    patience_s=$4 # outlasts an election or a slow answer, which briefly hide a reason to wait
+                    ordinal=${POD_NAME##*-}
                     port=${STENO_LISTEN##*:}
+                    host=--host=127.0.0.1:$port
+                    addresses() { getent hosts "$1.$POD_NAMESPACE.svc" | awk '{ print $1 }'; }
+                    # The Service RELEASE-ready has the pods that are ready and not terminating.
+                    is_leaving() {
+                      local address
+                      address=$(addresses "$release-$1.$release")
+                      [[ $address ]] && ! addresses "$release-ready" | grep -qxF "$address"
+                    }
+                    # False after an uninstall or a scale to 0, where the nodes would wait for each other.
+                    another_pod_stays() { [[ $(addresses "$release-ready") ]]; }
+                    ordinals() { seq "$1" $((ordinal + $(addresses "$release" | wc -l))); }
+                    # Prints the highest ordinal that the manifests want, unless that pod has no address now.
+                    last_wanted() {
+                      local last i
+                      last=$(addresses "$release-last")
+                      for i in $(ordinals 0); do
+                        [[ $last && $(addresses "$release-$i.$release") == "$last" ]] && echo "$i" && return
+                      done
+                    }
+                    id_at() {
+                      steno node ls "$host" | awk -v address="$1:$port" '$2 == address && / yes / { print $1 }'
+                    }
+                    serves() { grep -q "^node $1 .*  serving$" <<<"$status"; }
                     holds_replica() { grep -q "^    r[0-9].* n$1:[0-9]" <<<"$status"; }
                     # Only a healthy voter helps. Restarting an unhealthy node may be its repair.
                     this_node_helps() {
                       local id
-                      id=$(steno node ls --host="127.0.0.1:$port" |
-                        awk -v address="$STENO_ADVERTISE:$port" '$2 == address && / yes / { print $1 }')
-                      grep -q "^node $id .*  serving$" <<<"$status" && holds_replica "$id"
+                      id=$(id_at "$STENO_ADVERTISE")
+                      serves "$id" && holds_replica "$id"
                     }
                     # A spare that is down, or a lost node that has been replaced, does not count.
                     a_replica_is_missing() {
@@ -231,23 +304,57 @@ spec:
                       done < <(grep '^! node ' <<<"$status")
                       grep -q '^! range ' <<<"$status"
                     }
-                    # False after an uninstall or a scale to 0, where the nodes would wait for each other.
-                    another_pod_stays() { getent hosts "$ready_service.$POD_NAMESPACE.svc" >/dev/null; }
-                    last_needed=0
-                    until status=$(steno node status --host="127.0.0.1:$port"); do
-                      if a_replica_is_missing && this_node_helps && another_pod_stays; then
+                    # Pods that are deleted together stop one at a time, the highest first.
+                    a_higher_pod_is_next() {
+                      local i
+                      for i in $(ordinals $((ordinal + 1))); do
+                        is_leaving "$i" && serves "$(id_at "$release-$i.$release.$POD_NAMESPACE.svc")" && return 0
+                      done
+                      return 1
+                    }
+                    # The node exits once it is decommissioned, which ends this hook too.
+                    leave_if_surplus() {
+                      local last is_surplus=false
+                      while ((SECONDS < removal_s)); do
+                        last=$(last_wanted)
+                        if [[ $last ]] && ((last >= ordinal)); then
+                          $is_surplus && steno node decommission --cancel "$host" "$STENO_ADVERTISE:$port" && SECONDS=0
+                          return
+                        fi
+                        [[ $last ]] || { $is_surplus && another_pod_stays; } || return
+                        [[ $(id_at "$STENO_ADVERTISE") ]] || return
+                        is_surplus=true
+                        steno node decommission "$host" "$STENO_ADVERTISE:$port"
+                        sleep 2
+                      done
+                    }
+                    # Once DNS shows this deletion, it shows the other changes of the same update too.
+                    while ((SECONDS < patience_s)) && another_pod_stays && ! is_leaving "$ordinal"; do sleep 0.5; done
+                    last_needed=$SECONDS
+                    follows_a_pod=false
+                    while true; do
+                      leave_if_surplus
+                      status=$(steno node status "$host")
+                      has_problems=$?
+                      if a_higher_pod_is_next && another_pod_stays; then
+                        follows_a_pod=true
+                        last_needed=$SECONDS
+                      elif ((!has_problems)) && ! $follows_a_pod; then
+                        exit 0
+                      elif a_replica_is_missing && this_node_helps && another_pod_stays; then
                         last_needed=$SECONDS
                       elif ((SECONDS - last_needed >= patience_s)); then
                         exit 0
                       fi
                       if ((SECONDS >= limit_s)); then
-                        echo "stopping after $limit_s s although the cluster is not fully replicated" >&2
+                        echo "stopping after $SECONDS s although the cluster cannot spare this node" >&2
                         exit 1
                       fi
                       sleep 1
                     done
                   - wait-for-replicas
-                  - steno-ready
+                  - "steno"
+                  - "86400"
                   - "3600"
                   - "15"
           # A node that waits for its cluster, or has no quorum, is alive: restarts would not help it.
@@ -300,7 +407,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A Job cannot be changed, so another specification makes another Job.
-  name: steno-init-ce671a3d
+  name: steno-init-ce1f113c
   labels:
     app.kubernetes.io/name: steno
     app.kubernetes.io/instance: steno
@@ -328,7 +435,7 @@ spec:
         - name: init
           image: steno:0.5.0
           # Volumes may take minutes before the first node starts.
-          args: [init, --if-needed, --wait=1800, --nodes=3, "--host=steno:26257"]
+          args: [init, --if-needed, --wait=1800, --nodes=5, "--host=steno:26257"]
           env:
             - {name: STENO_CERTS_DIR, value: /etc/steno/certs}
             - {name: STENO_PASSWORD_FILE, value: /etc/steno/password/password}

@@ -18,6 +18,7 @@
 #include "kv/api/defaults.h"
 #include "kv/api/keys.h"
 #include "kv/storage/file.h"
+#include "kv/storage/replace_file.h"
 #include "kv/storage/store_identity.h"
 #include "kv/store/messenger.h"
 #include "login/authenticator.h"
@@ -537,6 +538,9 @@ void Server::Impl::OnRemoved(kv::NodeId node) {
       absl::StrCat("node ", node.value(), " was decommissioned. To use this machine again, delete ",
                    options_.store_dir, "; it then joins as a new node");
   LOG_WARN("server: {}", advice);
+  const absl::Status marked =
+      storage::ReplaceFile(storage::PosixFileSystem(), options_.store_dir + "/DECOMMISSIONED", "");
+  if (!marked.ok()) LOG_WARN("server: cannot mark the store error={}", marked.ToString());
   if (options_.on_removed) options_.on_removed(advice);
 }
 

@@ -44,17 +44,19 @@ PLAIN_VALUES = {"tls": {"nodeSecret": "steno-node", "rootSecret": "steno-root"},
 OTHER_VALUES = {
     "nodes": 5,
     "image": "example/steno:1",
+    "finalize": "example/steno:1",
     "defaults": "postgres",
     "insecure": True,
     "resources": {"limits": {"memory": "4Gi"}},
-    "storage": {"size": "1Ti", "className": "fast"},
+    "storage": {"size": "1Ti", "enlargeTo": "2Ti", "className": "fast"},
     "service": {"type": "LoadBalancer", "annotations": {"example.com/internal": "true"}},
     "spread": "preferred",
     "region": "eu-west",
-    "drain": {"wait": 3, "timeout": 4, "replicaWait": 5},
+    "drain": {"wait": 3, "timeout": 4, "replicaWait": 5, "removalWait": 6},
     "backup": {"to": "s3://bucket/steno", "secret": "store", "full": "0 1 * * 0",
                "incremental": "*/2 * * * *", "encryptionSecret": "backup-key",
                "deadline": {"full": 7200, "incremental": 0}},
+    "restore": {"from": "s3://bucket/old", "at": "-5min", "table": "t", "as": "t_before"},
     "networkPolicy": False,
     "monitoring": True,
     "monitoringLabels": {"release": "stack"},
@@ -81,6 +83,10 @@ REFUSED: list[tuple[manifests.Object, str]] = [
     ({"insecure": True, "defaults": "postgresql"}, "defaults"),
     ({"insecure": True, "loginRules": {"configMap": "login"}}, "loginRules.configMap and insecure=true"),
     ({**SECURE_VALUES, "settings": {"hba-file": "/rules"}}, "sets settings.hba-file"),
+    ({"insecure": True, "restore": {"from": "s3://b/p"}}, "backup.secret"),
+    ({"insecure": True, "restore": {"table": "t"}}, "need restore.from"),
+    ({**OTHER_VALUES, "restore": {"from": "s3://b/p", "as": "t"}}, "restore.as needs"),
+    ({**OTHER_VALUES, "restore": {"from": "s3://b/p", "table": "t", "database": "d"}}, "exclude each other"),
     ({"insecure": True, "replicas": 3}, "replicas"),
     ({"insecure": True, "settings": {"join": "x:1"}}, "settings.join is the chart's own"),
     ({"insecure": True, "backup": {"to": "/backups", "secret": "store"}}, "s3://BUCKET/PREFIX"),
@@ -183,7 +189,7 @@ def check_login_rules(rendered: str) -> None:
 
 
 def check_defaults(rendered: str) -> None:
-    init, = objects_of_kind(rendered, "Job")
+    init, = (job for job in objects_of_kind(rendered, "Job") if "-init-" in job["metadata"]["name"])
     defaults = variable_of(init["spec"]["template"]["spec"], "STENO_DEFAULTS")
     if defaults != "postgres":
         raise SystemExit(f"the cluster is created with the defaults {defaults}")

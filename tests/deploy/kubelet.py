@@ -248,6 +248,8 @@ class Kubelet(threading.Thread):
     def volume(self, scope: str, spec: manifests.Object) -> pathlib.Path:
         """The directory of a pod's one claim, or an empty one."""
         for volume in spec.get("volumes", []):
+            if "emptyDir" in volume:
+                continue
             claim = volume["persistentVolumeClaim"]["claimName"]
             found = self.plane.get(f"/api/v1/namespaces/{scope}/persistentvolumeclaims/{claim}")
             return self.directory / str(found["spec"]["volumeName"])

@@ -14,7 +14,6 @@ import collections.abc
 import os
 import pathlib
 import random
-import re
 import shutil
 import subprocess
 import sys
@@ -115,15 +114,9 @@ class Operator:
             line = line.replace(word, meaning)
         return self.plane.type(line)
 
-    def enlarge_volumes(self, size: str) -> None:
-        """By the commands that `helm status` prints."""
-        notes = self.type("helm status steno")
-        notes = notes.partition("Larger volumes")[2]
-        commands = re.findall(r"^  ((?:kubectl|helm) .*)$", notes, re.MULTILINE)
-        if len(commands) < 3:
-            raise RuntimeError(f"there are no commands for larger volumes: {notes}")
-        for command in commands:
-            self.plane.type(command.replace("SIZE", size).replace("CHART", "deploy/chart"))
+    def apply(self, values: str) -> None:
+        """As a tool does it that neither looks anything up nor waits for a hook."""
+        self.plane.type(f"helm template steno deploy/chart --set insecure=true,{values} | kubectl apply -f -")
 
     def wait(self) -> None:
         """Until all pods are of the latest specification, and ready."""
@@ -175,7 +168,9 @@ def test_changes(operator: Operator, client: Client) -> bool:
         "helm upgrade steno deploy/chart --reset-then-reuse-values --set nodes=5"))
     more = operator.pods()
     check(len(more) == 5 and upgraded.items() <= more.items(), "adding nodes restarted others")
-    during("larger volumes", lambda: operator.enlarge_volumes("20Gi"))
+    during("larger volumes", lambda: operator.type(
+        "helm upgrade steno deploy/chart --reset-then-reuse-values --take-ownership --force-conflicts "
+        "--set storage.enlargeTo=SIZE", SIZE="20Gi"))
     check(operator.pods() == more, "larger volumes restarted a node")
     during("a machine is drained", lambda: operator.plane.type(
         "kubectl drain --timeout=200s $(kubectl get pod steno-0 -o jsonpath='{.spec.nodeName}')"))
@@ -184,6 +179,20 @@ def test_changes(operator: Operator, client: Client) -> bool:
         "kubectl wait --for=delete pod/steno-3 pod/steno-4 --timeout=90s"))
     check(len(operator.pods()) == 3, "a removed node still has a pod")
     return good
+
+
+def test_declared_scaling(operator: Operator, rows: str) -> None:
+    """The added pods get the volumes of decommissioned nodes."""
+    splits = ", ".join(f"('{digit:x}0000000-0000-0000-0000-000000000000')" for digit in range(1, 16))
+    sql(operator.machines.addresses("steno-sql")[0], f"ALTER TABLE written SPLIT AT VALUES {splits}")
+    for nodes in 5, 3, 5:
+        operator.apply(f"image=steno:next,nodes={nodes}")
+        if nodes == 3:
+            operator.plane.type("kubectl wait --for=delete pod/steno-3 pod/steno-4 --timeout=240s")
+        operator.wait()
+        check(operator.rows() == rows, f"rows are lost with {nodes} nodes")
+        members = sql(operator.machines.addresses("steno-sql")[0], "SELECT count(*) FROM steno.nodes")
+        check(members == str(nodes), f"the cluster has {members} nodes instead of {nodes}")
 
 
 def test(operator: Operator) -> bool:
@@ -220,6 +229,7 @@ def test(operator: Operator) -> bool:
     operator.type("kubectl set image statefulset/steno steno=IMAGE", IMAGE="steno:next")
     operator.wait()
     check(operator.rows() == rows, "rows are lost")
+    test_declared_scaling(operator, rows)
     return good
 
 

@@ -1,5 +1,6 @@
 """What the chart renders from values other than its defaults."""
 
+import re
 import unittest
 
 import yaml
@@ -31,6 +32,15 @@ def named(objects, kind):
     return {item["metadata"]["name"]: item for item in objects if item["kind"] == kind}
 
 
+def jobs_of(objects, component):
+    return [job for job in named(objects, "Job").values()
+            if job["metadata"]["labels"].get("app.kubernetes.io/component") == component]
+
+
+def secrets_of(job):
+    return [one["secret"]["secretName"] for one in job["spec"]["template"]["spec"]["volumes"] if "secret" in one]
+
+
 @requires(programs.installed("helm"), "helm")
 class Values(unittest.TestCase):
     def test_settings_keep_their_notation(self):
@@ -40,9 +50,48 @@ class Values(unittest.TestCase):
                             ("ON", "false"), ("TEXT", "1e+06")]:
             self.assertIn({"name": f"STENO_{name}", "value": value}, found)
 
-    def test_an_upgrade_creates_a_cluster_only_if_all_pods_answer(self):
-        done = chart.Chart(programs.find("helm")).run("template", {**INSECURE, "nodes": 3}, "--is-upgrade")
-        self.assertIn("--nodes=5,", done.stdout)
+    def test_a_cluster_is_created_only_if_all_pods_answer(self):
+        self.assertIn("--nodes=5", manifests.container(manifests.only(render(INSECURE), "Job"))["args"])
+
+    def test_pods_learn_the_number_of_nodes_without_a_restart(self):
+        three, five = (render({**SECURE, "nodes": nodes}) for nodes in (3, 5))
+        self.assertEqual(pod_spec(three), pod_spec(five))
+        selector = named(five, "Service")["steno-last"]["spec"]["selector"]
+        self.assertEqual("steno-4", selector["statefulset.kubernetes.io/pod-name"])
+        kinds = [item["kind"] for item in five]
+        self.assertNotIn("Service", kinds[kinds.index("StatefulSet"):], "kubectl applies them in this order")
+
+    def test_only_the_named_image_is_finalized(self):
+        self.assertEqual([], jobs_of(render({**SECURE, "image": "steno:2", "finalize": "steno:1"}), "finalize"))
+        (job,) = jobs_of(render({**SECURE, "image": "steno:2", "finalize": "steno:2"}), "finalize")
+        self.assertEqual(["cluster", "finalize", "--host=steno:26257"], manifests.container(job)["args"])
+        self.assertEqual(["root"], secrets_of(job))
+
+    def test_a_job_restores(self):
+        values = {**SECURE, "backup": BACKUP, "restore": {"from": "s3://b/p", "database": "shop", "as": "old"}}
+        (job,) = jobs_of(render(values), "restore")
+        container = manifests.container(job)
+        self.assertEqual(["restore", "--host=steno:26257", "--from=s3://b/p", "--database=shop", "--as=old"],
+                         container["args"])
+        self.assertEqual(["root", "7"], secrets_of(job))
+        self.assertEqual(["STENO_CERTS_DIR", "STENO_ENCRYPTION_KEY_FILE"], names(container["env"]))
+        self.assertIn({"name": "tmp", "mountPath": "/tmp"}, container["volumeMounts"])
+        self.assertEqual([job], jobs_of(render({**values, "nodes": 5}), "restore"), "it would run again")
+
+    def test_larger_volumes_leave_the_stateful_set_alone(self):
+        objects = render({**SECURE, "storage": {"enlargeTo": "20Gi"}})
+        self.assertEqual(manifests.only(render(SECURE), "StatefulSet"), manifests.only(objects, "StatefulSet"))
+        claims = named(objects, "PersistentVolumeClaim")
+        self.assertEqual([f"data-steno-{i}" for i in range(3)], sorted(claims))
+        for claim in claims.values():
+            self.assertEqual("20Gi", claim["spec"]["resources"]["requests"]["storage"])
+            self.assertEqual("keep", claim["metadata"]["annotations"]["helm.sh/resource-policy"])
+
+    def test_the_notes_name_a_host_of_the_manuals_certificate(self):
+        done = chart.Chart(programs.find("helm")).run("install", SECURE, "--name-template=steno",
+                                                      "--dry-run=client")
+        hosts = re.search("steno cert create-node (.*)", (chart.ROOT / "docs/kubernetes.md").read_text())[1]
+        self.assertIn(re.search("postgresql://root@(.*?):5432", done.stdout)[1], hosts.split())
 
     def test_a_hook_removes_surplus_nodes_without_a_lookup(self):
         text = chart.Chart(programs.find("helm")).render({**SECURE, "nodes": 3}, hooks=True)
@@ -148,9 +197,9 @@ class Values(unittest.TestCase):
 
     def test_only_the_hook_extends_the_grace_period(self):
         # None removes the default, as `helm upgrade --reuse-values` from an older chart does.
-        for value, seconds in [(None, 3600), (1000000, 1000000), (0, 0)]:
+        for value, seconds in [(None, 86400), (1000000, 1000000), (0, 0)]:
             with self.subTest(value=value):
-                spec = pod_spec(render({**INSECURE, "drain": {"replicaWait": value}}))
+                spec = pod_spec(render({**INSECURE, "drain": {"replicaWait": value, "removalWait": value}}))
                 (node,) = spec["containers"]
                 self.assertEqual(seconds + 60, spec["terminationGracePeriodSeconds"])
                 for probe in ("startupProbe", "livenessProbe"):

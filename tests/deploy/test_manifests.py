@@ -53,6 +53,20 @@ class Manifests(unittest.TestCase):
             self.assertEqual(f"start [{expected}]\n", subprocess.check_output(
                 [*node["command"], *node["args"]], env=environment, text=True))
 
+    def test_a_decommissioned_store_is_set_aside_once_the_removal_has_ended(self) -> None:
+        node = manifests.container(manifests.only(manifests.load(), "StatefulSet"))
+        for marked, job_runs, stays in (False, False, True), (True, True, True), (True, False, False):
+            directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+            for name, code in ("steno", 0), ("getent", 0 if job_runs else 2):
+                (directory / name).write_text(f"#!/bin/sh\nexit {code}\n")
+                (directory / name).chmod(0o755)
+            (directory / "data").mkdir()
+            (directory / "data" / ("DECOMMISSIONED" if marked else "IDENTITY")).touch()
+            subprocess.run([*node["command"], *node["args"]], check=True, env={
+                "STENO_STORE": f"{directory}/data", "PATH": f"{directory}:{os.environ['PATH']}"})
+            self.assertEqual((stays, not stays),
+                             ((directory / "data").exists(), (directory / "data.decommissioned").exists()))
+
     def test_flags_of_init(self) -> None:
         init = manifests.container(manifests.only(manifests.load(), "Job"))
         command, *flags = init["args"]

@@ -60,6 +60,9 @@ class Monitoring(unittest.TestCase):
         queries = [target["expr"] for panel in dashboard["panels"] for target in panel["targets"]]
         self.assertGreater(len(queries), 5)
         self.assertEqual(names(queries) - self.exported, set())
+        # A Prometheus may have several clusters.
+        unfiltered = r'steno_\w+\b(?!{namespace=~"\$namespace",job=~"\$job")'
+        self.assertEqual([], re.findall(unfiltered, " ".join(queries)))
 
 
 if __name__ == "__main__":

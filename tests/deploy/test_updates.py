@@ -18,7 +18,7 @@ TIMEOUT_S = 60
 NEVER_S = 3600
 GETENT = """\
 #!/bin/sh
-cd "$(dirname "$0")" && echo "$2" >>lookups && grep -qxF "$2" names
+cd "$(dirname "$0")" && echo "$2" >>lookups && grep " $2$" names
 """
 # A node with this flag gets no replicas.
 NO_SPACE = f"--disk-reserve={1 << 20}"
@@ -45,13 +45,13 @@ class Updates(unittest.TestCase):
     def publish_names(self, any_pod_ready):
         """Only a headless Service that omits unready pods can lose its DNS name."""
         (self.bin / "names").write_text("".join(
-            f"{service['metadata']['name']}.default.svc\n" for service in self.services
+            f"192.0.2.1 {service['metadata']['name']}.default.svc\n" for service in self.services
             if any_pod_ready or service["spec"].get("clusterIP") != "None"
-            or service["spec"].get("publishNotReadyAddresses")))
+            or service["spec"].get("publishNotReadyAddresses")) + "192.0.2.9 steno-0.steno.default.svc\n")
 
     def start_hook(self, node, limit_s, patience_s):
         command = self.container["lifecycle"]["preStop"]["exec"]["command"]
-        environment = {**manifests.environment(self.container, {"metadata.name": node.name,
+        environment = {**manifests.environment(self.container, {"metadata.name": "steno-0",
                                                                 "metadata.namespace": "default"}),
                        "STENO_ADVERTISE": "127.0.0.1", "STENO_LISTEN": f":{node.rpc_port}",
                        "PATH": f"{self.bin}:{os.environ['PATH']}", "STENO_INSECURE": "true"}
@@ -66,8 +66,8 @@ class Updates(unittest.TestCase):
         """With a limit of 0 the hook checks once, and exits with 1 if it had a reason to wait."""
         return {0: False, 1: True}[self.start_hook(node, limit_s=0, patience_s=0).wait(TIMEOUT_S)]
 
-    def lookups(self):
-        return len((self.bin / "lookups").read_text().split())
+    def checks(self):
+        return (self.bin / "lookups").read_text().count("steno-last.")
 
     def test_while_a_node_is_missing(self):
         first, restarted, missing = self.cluster.nodes
@@ -88,7 +88,7 @@ class Updates(unittest.TestCase):
         self.publish_names(any_pod_ready=True)
 
         hook = self.start_hook(restarted, limit_s=NEVER_S, patience_s=NEVER_S)
-        c.wait_until(lambda: self.lookups() >= 2, TIMEOUT_S, "the hook checks again")
+        c.wait_until(lambda: self.checks() >= 2, TIMEOUT_S, "the hook checks again")
         self.assertIsNone(hook.poll())
         missing.start()
         self.assertEqual(0, hook.wait(TIMEOUT_S))
@@ -117,6 +117,45 @@ class Updates(unittest.TestCase):
         self.assertFalse(self.would_wait(spare))
 
 
+class ScaleDown(unittest.TestCase):
+    """The preStop hook while pods 3 and 4 of five healthy ones are deleted together."""
+
+    STENO = """#!/bin/bash
+cd "$(dirname "$0")"
+case $2 in
+  ls) for i in {0..4}; do echo "1$i db-$i.db.ns.svc:26257 sql http yes 0 us"; done ;;
+  status) for i in {0..4}; do echo "node 1$i  version 1  serving"; done ;;
+  *) echo "$@" >>calls; cp later names ;;
+esac
+"""
+
+    def run_hook(self, ordinal, last, last_later):
+        """`last` is the highest pod of the manifests. Returns the exit code and the node's requests."""
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        pods = "".join(f"192.0.2.{i} {name}.ns.svc\n" for i in range(5)
+                       for name in [f"db-{i}.db", "db", *(["db-ready"] if i < 3 else [])])
+        for name, text in [("names", f"{pods}192.0.2.{last} db-last.ns.svc\n"), ("calls", ""),
+                           ("later", f"{pods}192.0.2.{last_later} db-last.ns.svc\n"),
+                           ("getent", GETENT), ("steno", self.STENO), ("sleep", "#!/bin/sh\n")]:
+            (directory / name).write_text(text)
+            (directory / name).chmod(0o755)
+        hook = subprocess.run(
+            ["bash", manifests.CHART / "files/wait-for-replicas.sh", "db", str(NEVER_S), "0", "0"],
+            capture_output=True, timeout=TIMEOUT_S,
+            env={"PATH": f"{directory}:{os.environ['PATH']}", "POD_NAME": f"db-{ordinal}",
+                 "POD_NAMESPACE": "ns", "STENO_LISTEN": ":26257",
+                 "STENO_ADVERTISE": f"db-{ordinal}.db.ns.svc"})
+        return hook.returncode, (directory / "calls").read_text().replace(" --host=127.0.0.1:26257", "")
+
+    def test_a_surplus_node_leaves_until_it_is_wanted_again(self):
+        self.assertEqual((0, "node decommission db-4.db.ns.svc:26257\n"
+                             "node decommission --cancel db-4.db.ns.svc:26257\n"), self.run_hook(4, 2, 4))
+
+    def test_wanted_pods_stop_one_at_a_time(self):
+        self.assertEqual((0, ""), self.run_hook(4, 4, 4))
+        self.assertEqual((1, ""), self.run_hook(3, 4, 4))
+
+
 class Rollback(unittest.TestCase):
     """The pre-rollback hook's script. A script stands in for steno too, since the nodes have DNS names."""
 
@@ -125,7 +164,7 @@ class Rollback(unittest.TestCase):
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         listing = "".join(f"{10 + n}  my-db-{n}.my-db.ns.svc:26257  no  0 us\n" for n in members or [])
         (directory / "listing").write_text("id  address\n7  other-9.example:26257\n8    no  0 us\n" + listing)
-        (directory / "names").write_text("".join(f"my-db-{n}.my-db.ns.svc\n" for n in pods))
+        (directory / "names").write_text("".join(f"192.0.2.{n} my-db-{n}.my-db.ns.svc\n" for n in pods))
         ls = "exit 1" if members is None else f"exec cat '{directory}/listing'"
         steno = f'#!/bin/sh\n[ "$2" = ls ] && {ls}\necho "$@"; exit 7'
         for name, text in [("getent", GETENT), ("steno", steno)]:

@@ -128,6 +128,7 @@ capabilities:
 
 {{- define "steno.podSpec" -}}
 {{- $replicaWait := include "steno.replicaWait" . | int }}
+{{- $removalWait := dig "removalWait" 86400 .Values.drain | int }}
 {{- $backup := ternary .Values.backup dict (not (empty (include "steno.backupByNodes" .))) }}
 {{- $stopSeconds := add .Values.drain.wait .Values.drain.timeout 20 -}}
 automountServiceAccountToken: false
@@ -136,7 +137,7 @@ serviceAccountName: {{ quote . }}
 {{- end }}
 # Kubernetes would set STENO_PORT and others like it, which are no settings.
 enableServiceLinks: false
-terminationGracePeriodSeconds: {{ add $replicaWait $stopSeconds }}
+terminationGracePeriodSeconds: {{ add (max $replicaWait $removalWait) $stopSeconds }}
 securityContext:
   {{- include "steno.podSecurity" . | nindent 2 }}
 affinity:
@@ -166,14 +167,13 @@ topologySpreadConstraints:
 containers:
   - name: steno
     image: {{ .Values.image }}
-    # Only a shell can leave the locality out if the pod has no zone. settings.locality comes first.
     command:
       - bash
       - -c
-      - >-
-        [[ -v STENO_LOCALITY || -z $POD_REGION ]] || export STENO_REGION=${STENO_REGION-$POD_REGION};
-        STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
-      - steno
+      - |
+        {{- .Files.Get "files/start-node.sh" | trim | nindent 8 }}
+      - start-node
+      - {{ quote .Release.Name }}
     args: [start]
     ports:
       - {name: sql, containerPort: 5432}
@@ -225,9 +225,9 @@ containers:
     envFrom:
       - secretRef: {name: {{ quote . }}}
     {{- end }}
-    {{- if $replicaWait }}
+    {{- if or $replicaWait $removalWait }}
     # The StatefulSet controller ignores the disruption budget: it deletes the highest outdated pod
-    # even if a lower one is down or catching up.
+    # even if a lower one is down or catching up, and all surplus pods at once.
     lifecycle:
       preStop:
         exec:
@@ -237,7 +237,8 @@ containers:
             - |
               {{- .Files.Get "files/wait-for-replicas.sh" | trim | replace "\n\n" "\n" | nindent 14 }}
             - wait-for-replicas
-            - {{ .Release.Name }}-ready
+            - {{ quote .Release.Name }}
+            - {{ quote $removalWait }}
             - {{ quote $replicaWait }}
             - "15"
     {{- end }}

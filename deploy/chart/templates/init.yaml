@@ -14,9 +14,10 @@ containers:
     # Volumes may take minutes before the first node starts.
     {{- /*
     The pods that an upgrade adds can be a majority, and would create a second cluster while the old
-    ones are down. So an upgrade needs an answer from all N pods, which are a majority of 2N - 1.
+    ones are down. `helm template` cannot tell an upgrade from an installation, so both need an answer
+    from all N pods, which are a majority of 2N - 1.
     */}}
-    {{- $nodes := ternary (sub (mul 2 .Values.nodes) 1) .Values.nodes .Release.IsUpgrade }}
+    {{- $nodes := sub (mul 2 .Values.nodes) 1 }}
     args: [init, --if-needed, --wait=1800, --nodes={{ $nodes }}, "--host={{ .Release.Name }}:26257"]
     env:
       {{- include "steno.trust" . | nindent 6 }}

@@ -28,6 +28,36 @@ spec:
   ports:
     - {name: nodes, port: 26257, targetPort: nodes}
 ---
+# For the preStop hook: a pod above this one is surplus. A pod cannot read the StatefulSet, and the
+# number of nodes in its specification would restart it whenever that changes.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-last
+  labels:
+    {{- include "steno.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "steno.nodeLabels" . | nindent 4 }}
+    statefulset.kubernetes.io/pod-name: {{ .Release.Name }}-{{ sub .Values.nodes 1 }}
+  ports:
+    - {name: nodes, port: 26257, targetPort: nodes}
+---
+# For a decommissioned node that starts: this name resolves while the Job that removes nodes runs.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-removal
+  labels:
+    {{- include "steno.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  selector:
+    {{- include "steno.labels" . | nindent 4 }}
+    app.kubernetes.io/component: scale-down
+---
 # For clients: any node that is ready.
 apiVersion: v1
 kind: Service

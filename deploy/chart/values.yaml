@@ -84,6 +84,7 @@ backup:
   # The rest is for CronJobs alone.
   # When: all data, and what has changed since. Any time between two can be restored as long as the
   # latter come more often than each steno.gc_ttl. "": never.
+  # Half an hour without a backup raises an alert; with another schedule, set settings.backup-max-age.
   full: "17 3 * * *"
   incremental: "*/5 * * * *"
   # Seconds after which a Job is ended, so that one that cannot start blocks no later one. 0: never.

@@ -6,7 +6,7 @@
 # First create the Secrets steno-node, steno-root and steno-password, as docs/kubernetes.md shows.
 # Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: 1844eb316ed692a1
+# Digest: d400504105dbf75f
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -322,7 +322,7 @@ spec:
                           return
                         fi
                         [[ $last ]] || { $is_surplus && another_pod_stays; } || return
-                        [[ $(id_at "$STENO_ADVERTISE") ]] || return
+                        $is_surplus || [[ $(id_at "$STENO_ADVERTISE") ]] || return
                         is_surplus=true
                         steno node decommission "$host" "$STENO_ADVERTISE:$port"
                         sleep 2

@@ -10,6 +10,7 @@
 #include "console/headlines.h"
 #include "console/pages.h"
 #include "console/pictures.h"
+#include "console/problem_metric.h"
 #include "console/problems.h"
 #include "console/region_tables.h"
 #include "console/visit.h"
@@ -19,23 +20,22 @@ namespace {
 
 constexpr int64_t kRecentS = 600;
 
-Task<void> AddWorkloadProblems(Visit* visit, std::vector<Problem>* problems) {
+// Returns steno.problems, or without SQL the part of it that the nodes report.
+Task<std::vector<Problem>> ReadProblems(Visit* visit, const ClusterReport* cluster) {
+  constexpr size_t kProblemsMax = 50;
+  std::vector<Problem> problems = FindProblems(*cluster, visit->NowS());
+  if (!visit->has_sql()) co_return problems;
+  const Result view = co_await visit->Query(kProblemsQuery, kProblemsMax);
+  if (view.error.empty() && CheckResult(view, &visit->page())) problems.clear();
+  for (Problem& problem : ProblemsIn(view)) problems.push_back(std::move(problem));
   // The nodes report only how many subscriptions fail.
-  const auto counted = std::ranges::find(*problems, kSubscriptionsPage, &Problem::page);
-  if (counted != problems->end()) {
+  const auto counted = std::ranges::find(problems, kSubscriptionsPage, &Problem::page);
+  if (counted != problems.end()) {
     const std::vector<Problem> named = co_await FindFailingSubscriptions(visit);
-    if (!named.empty()) problems->insert(problems->erase(counted), named.begin(), named.end());
+    if (!named.empty()) problems.insert(problems.erase(counted), named.begin(), named.end());
   }
-  const Result more =
-      co_await visit->Query("SELECT * FROM pg_steno.workload_problems ORDER BY 1", /*rows_max=*/20);
-  if (!more.error.empty()) {
-    problems->push_back({Severity::kWarning, "The workload cannot be examined", more.error});
-  }
-  for (size_t i = 0; i < more.rows.size(); ++i) {
-    const Severity severity = more.Get(i, 0) == "3" ? Severity::kHint : Severity::kWarning;
-    problems->push_back({severity, more.Get(i, 1), more.Get(i, 2), more.Get(i, 3)});
-  }
-  std::ranges::stable_sort(*problems, {}, &Problem::severity);
+  std::ranges::stable_sort(problems, {}, &Problem::severity);
+  co_return problems;
 }
 
 void AddNodeTable(const std::vector<NodeReport>& nodes, const ClusterReport& cluster, int64_t now_s,
@@ -229,9 +229,8 @@ Task<void> ShowOverview(Visit* visit) {
   monitor::Tables tables = co_await visit->ReadHistory(kRecentS);
   const Timeline timeline(tables["metrics"], {now_s - kRecentS, now_s});
   page.Tiles(ClusterHeadlines(*cluster, timeline));
-  std::vector<Problem> problems = FindProblems(*cluster, now_s);
-  if (visit->has_sql()) co_await AddWorkloadProblems(visit, &problems);
   page.Heading("Problems");
+  const std::vector<Problem> problems = co_await ReadProblems(visit, cluster);
   if (problems.empty()) page.Paragraph("No problems detected.", "good");
   if (!problems.empty()) page.Add(DrawProblems(problems));
   constexpr monitor::Series kSeries[] = {monitor::kStatementRate, monitor::kP99Ms,

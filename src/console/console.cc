@@ -282,16 +282,53 @@ Task<std::vector<std::string>> Console::DatabasesOf(std::string user, std::strin
       "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND NOT datistemplate "
       "AND pg_catalog.has_database_privilege({}, datname::text, 'CONNECT') ORDER BY 1",
       SqlLiteral(user));
+  const Result found = co_await QueryAsRoot(sql, std::move(peer));
   std::vector<std::string> names;
+  names.reserve(found.rows.size());
+  for (size_t row = 0; row < found.rows.size(); ++row) names.push_back(found.Get(row, 0));
+  co_return names;
+}
+
+Task<Result> Console::QueryAsRoot(std::string sql, std::string peer) {
+  Result result;
   for (const char* const database : {"defaultdb", "postgres", "template1"}) {
     auto queries = co_await sessions_.OpenAsRoot(database, peer);
-    if (!queries.has_value()) continue;
-    const Result found = co_await (*queries)->Run(sql);
+    if (!queries.has_value()) {
+      result.error = queries.error().message;
+      continue;
+    }
+    result = co_await (*queries)->Run(sql);
     co_await sessions_.Close(*std::move(queries));
-    for (size_t row = 0; row < found.rows.size(); ++row) names.push_back(found.Get(row, 0));
     break;
   }
-  co_return names;
+  co_return result;
+}
+
+Task<void> Console::QueryProblems() {
+  const Result view = co_await QueryAsRoot(kProblemsQuery, /*peer=*/"");
+  problem_metric_.SetQueried(ProblemsIn(view));
+}
+
+Task<void> Console::WatchProblems(uint32_t self) {
+  constexpr int64_t kPauseNs = 15'000'000'000;
+  constexpr int64_t kPausePerRangeNs = 10'000'000;  // a survey reads the state of every replica
+  constexpr int kRoundsPerQuery = 4;
+  Executor* const executor = co_await CurrentExecutor{};
+  for (int64_t round = 1, ranges = 0;; ++round) {
+    co_await Sleep(kPauseNs + ranges * kPausePerRangeNs);
+    const ClusterReport cluster = co_await options_.survey();
+    ranges = std::ssize(cluster.health.ranges);
+    problem_metric_.SetReported(FindProblems(cluster, NowS()));
+    // The view asks all nodes, so one node reads it for all.
+    const auto first = std::ranges::find_if(cluster.nodes, &NodeReport::serves);
+    if (first == cluster.nodes.end() || first->node != self || cluster.health.HasLostCatalog()) {
+      problem_metric_.SetQueried({});
+    } else if (round % kRoundsPerQuery == 0) {
+      // Stop waits for the scope, so that the session is closed before the node goes.
+      absl::MutexLock lock(&mu_);
+      if (!stopped_) scope_.Spawn(executor, QueryProblems());
+    }
+  }
 }
 
 Task<sql::SqlStatus> Console::FindDatabase(Login* login, std::string peer) {

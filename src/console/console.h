@@ -21,6 +21,7 @@
 #include "base/metrics.h"
 #include "console/login_guard.h"
 #include "console/node_report.h"
+#include "console/problem_metric.h"
 #include "console/queries.h"
 #include "monitor/monitor.h"
 #include "net/http/server.h"
@@ -51,6 +52,8 @@ class Console {
   ~Console();
 
   Task<http::Response> Answer(http::Request request);
+  // Keeps steno_problems current until the executor stops. `self` is this node's id.
+  Task<void> WatchProblems(uint32_t self) ABSL_LOCKS_EXCLUDED(mu_);
   // Ends what pages ask, so that they end soon. Not on a thread of the executor.
   void Stop() ABSL_LOCKS_EXCLUDED(mu_);
 
@@ -63,6 +66,8 @@ class Console {
   Task<bool> MayDownloadBundle(const http::Request* request, const std::optional<Login>* login);
   // The login with a database that the user may connect to; an error where there is none.
   Task<sql::SqlStatus> FindDatabase(Login* login, std::string peer);
+  Task<Result> QueryAsRoot(std::string sql, std::string peer);
+  Task<void> QueryProblems();
   // Returns the databases that `user` has the privilege to connect to.
   Task<std::vector<std::string>> DatabasesOf(std::string user, std::string peer);
   // Ends the logins whose password has changed, so that they are gone if the quorum is lost later.
@@ -81,6 +86,7 @@ class Console {
   const ConsoleOptions options_;
   metrics::Counter* const refused_;
   LineLimit refusal_lines_{"console: refused logins"};
+  ProblemMetric problem_metric_{options_.registry};
   Logins logins_;
   LoginGuard guard_;
   QuerySessions sessions_;

@@ -224,7 +224,7 @@ Task<std::vector<Problem>> FindFailingSubscriptions(Visit* visit) {
         database, "SELECT name, error FROM steno.subscription_status() WHERE state = 'failing'");
     for (size_t row = 0; row < failing.rows.size(); ++row) {
       problems.push_back(
-          {Severity::kWarning,
+          {"subscription_failing", Severity::kWarning,
            fmt::format("Subscription {} in database {} is failing", failing.Get(row, 0), database),
            "Its error: " + failing.Get(row, 1), kSubscriptionsPage});
     }

@@ -46,9 +46,13 @@ void ReadMetrics(std::string_view text, NodeReport* report) {
 
 }  // namespace
 
-double NodeReport::Get(std::string_view metric) const {
+std::optional<double> NodeReport::Find(std::string_view metric) const {
   const auto found = metrics.find(metric);
-  return found == metrics.end() ? 0 : found->second;
+  return found == metrics.end() ? std::nullopt : std::optional(found->second);
+}
+
+double NodeReport::Get(std::string_view metric) const {
+  return Find(metric).value_or(0);
 }
 
 std::string NodeReport::State() const {

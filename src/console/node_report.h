@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,9 @@ struct Unretried {
   int64_t last_hour = 0;
 };
 
+// A value of NodeReport::not_serving.
+inline constexpr char kCertificateHasExpired[] = "its certificate has expired";
+
 struct NodeReport {
   uint32_t node = 0;
   std::string address = {};  // for SQL clients
@@ -34,7 +38,9 @@ struct NodeReport {
   double unreachable_s = 0;
   bool was_heard = false;
 
-  // 0 where there is none.
+  // None if the node has not answered, or its release lacks the metric.
+  std::optional<double> Find(std::string_view metric) const;
+  // 0 where there is none: for thresholds, not for display.
   double Get(std::string_view metric) const;
   // "serving", "unreachable", or why it does not serve.
   std::string State() const;

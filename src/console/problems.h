@@ -1,5 +1,5 @@
 // What needs an operator's attention, and what to do about it. Each cause is reported once.
-// Problems of the workload and of slots come from the view steno.workload_problems. Pure.
+// The view steno.problems adds those that only SQL can find. Pure.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,8 @@ namespace steno::console {
 enum class Severity : uint8_t { kCritical = 1, kWarning = 2, kHint = 3 };
 
 struct Problem {
+  // A fixed name in snake case. It labels the metric steno_problems, by which alerts are routed.
+  std::string kind;
   Severity severity = Severity::kWarning;
   std::string what;
   std::string remedy;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "console/headlines.h"
+#include "console/problem_metric.h"
 
 namespace steno::console {
 namespace {
@@ -31,6 +32,7 @@ ClusterReport HealthyCluster() {
                                          {"steno_disk_size_bytes", 1e11},
                                          {"steno_disk_reserve_bytes", 1e9},
                                          {"steno_engine_sst_bytes", 1e10},
+                                         {"steno_backup_max_age_seconds", 1800},
                                          {"steno_backup_last_success_timestamp_seconds", kNow}}});
     range.descriptor.replicas.push_back({.node = kv::NodeId(id), .id = raft::ReplicaId(id)});
   }
@@ -205,6 +207,39 @@ TEST(FindProblems, ReportsScheduledBackupsOnce) {
     node.metrics["steno_backup_last_success_timestamp_seconds"] = 0;
   }
   EXPECT_EQ(Problems(cluster), "Scheduled backups have fallen behind\n");
+}
+
+TEST(FindProblems, ExpectsBackupsAsOftenAsConfigured) {
+  ClusterReport cluster = HealthyCluster();
+  EXPECT_TRUE(FindProblems(cluster, kNow + 1800).empty());
+  EXPECT_EQ(FindProblems(cluster, kNow + 1801).at(0).kind, "backup_old");
+  for (NodeReport& node : cluster.nodes) {
+    node.metrics["steno_backup_last_success_timestamp_seconds"] = 0;
+    node.metrics["steno_process_start_time_seconds"] = kNow;
+  }
+  EXPECT_EQ(FindProblems(cluster, kNow).at(0).severity, Severity::kHint);
+  EXPECT_EQ(FindProblems(cluster, kNow + 1801).at(0).severity, Severity::kWarning);
+}
+
+TEST(FindProblems, ReportsAnExpiredCertificateOnceAsCritical) {
+  ClusterReport cluster = HealthyCluster();
+  cluster.nodes[0].metrics["steno_certificate_expiry_timestamp_seconds"] = kNow - 1;
+  cluster.nodes[0].not_serving = kCertificateHasExpired;
+  EXPECT_EQ(Problems(cluster), "Node 1 (n1:5433) has a certificate that has expired\n");
+  EXPECT_EQ(FindProblems(cluster, kNow).at(0).severity, Severity::kCritical);
+}
+
+TEST(ProblemMetric, CountsEachProblemOnceUntilItEnds) {
+  metrics::Registry registry;
+  ProblemMetric metric(&registry);
+  const Problem disk{"disk_full", Severity::kCritical, "", ""};
+  const Problem slot{"slot_lost", Severity::kWarning, "", ""};
+  metric.SetReported({disk});
+  metric.SetQueried({disk, slot, slot});
+  EXPECT_THAT(registry.PrometheusText(), HasSubstr(R"({kind="disk_full",severity="critical"} 1)"));
+  metric.SetReported({});
+  EXPECT_THAT(registry.PrometheusText(), HasSubstr(R"({kind="disk_full",severity="critical"} 0)"));
+  EXPECT_THAT(registry.PrometheusText(), HasSubstr(R"({kind="slot_lost",severity="warning"} 2)"));
 }
 
 TEST(FindProblems, NamesScheduledJobsThatFailOrAreOff) {

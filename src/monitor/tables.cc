@@ -44,7 +44,8 @@ constexpr TableSpec kTableSpecs[] = {
      "node int4, address text, locality text, state text, version text, started timestamptz, "
      "connections int8, replicas int8, leases int8, memory_bytes int8, disk_free_bytes int8, "
      "inter_node_address text"},
-    {"node_problems", 16208, Group::kHealth, "severity int4, problem text, action text, page text"},
+    {"node_problems", 16208, Group::kHealth,
+     "severity int4, problem text, action text, page text, kind text"},
     {"replicas", 16209, Group::kHealth,
      "range_id int8, node int4, role text, has_leader bool, database name, table_name text, "
      "key text"},

@@ -430,6 +430,7 @@ absl::Status Server::Impl::RunNode(const rpc::Identity& identity) {
   tasks_.Spawn(executor_.get(), monitor_->Run());
   tasks_.Spawn(executor_.get(), monitor_->RecordStatements());
   tasks_.Spawn(executor_.get(), health_metrics_->Watch(node_.get()));
+  tasks_.Spawn(executor_.get(), console_->WatchProblems(identity.node.value()));
   disk_watcher_ =
       std::make_unique<DiskWatcher>(DiskWatch(threads_->log_writer.get(), threads_->applier.get(),
                                               [store = &node_->store()] { return store->turns(); }),

@@ -59,6 +59,8 @@ struct ServerOptions {
   int64_t replace_after_s = 300;
   // Such as "region=a,zone=b", the widest tier first.
   std::string locality;
+  // The age from which the newest backup is a problem; 0: never.
+  int64_t backup_max_age_s = 172'800;
   // Null: this node takes no scheduled backups.
   std::shared_ptr<const BackupDestination> backup_destination;
   // Called once, on any thread, when the node was decommissioned and must stop. The argument says

@@ -40,6 +40,12 @@ Task<void> AllocateNodeId(kv::Db* db, std::string cluster_id,
   done(rpc::Identity{std::move(cluster_id), kv::NodeId(static_cast<uint32_t>(*id + 1))});
 }
 
+// Clients that verify it cannot connect. The node's own work, such as backups, goes on.
+absl::Status UnlessExpired(tls::Credentials* credentials, const Clock& clock, absl::Status health) {
+  if (credentials == nullptr || credentials->ExpiresAtS() >= clock.WallUs() / 1'000'000) return health;
+  return absl::UnavailableError(console::kCertificateHasExpired);
+}
+
 rpc::RangeReport ToReport(const store::RangeStatus& status) {
   rpc::RangeReport report{.range_id = status.range.value(),
                           .descriptor = status.descriptor.replicas.empty()
@@ -271,7 +277,9 @@ std::string Server::Impl::Describe() {
     absl::MutexLock lock(&mu_);
     not_serving = StoreFault();
   }
-  if (not_serving.empty()) not_serving = std::string(CheckHealth().message());
+  if (not_serving.empty()) {
+    not_serving = std::string(UnlessExpired(credentials_.get(), clock_, CheckHealth()).message());
+  }
   std::string metrics = metrics_.PrometheusText();
   for (const auto& [application, remedy, last_hour] : sessions_.Totals().unretried) {
     metrics += console::UnretriedLine({application, remedy, last_hour});
@@ -367,8 +375,8 @@ absl::Status Server::Impl::StartHttp() {
                           .page_executor = executor_.get(),
                           .is_proxy = std::move(is_proxy)},
       &threads_->probes);
-  http_server_->Handle("/health", http::HealthHandler([this] { return CheckHealth(); }));
-  http_server_->Handle("/ready", http::HealthHandler([this] { return CheckReady(); }));
+  http_server_->Handle("/health", http::HealthHandler([this] { return UnlessExpired(credentials_.get(), clock_, CheckHealth()); }));
+  http_server_->Handle("/ready", http::HealthHandler([this] { return UnlessExpired(credentials_.get(), clock_, CheckReady()); }));
   http_server_->Handle("/livez", http::HealthHandler([] { return absl::OkStatus(); }));
   http_server_->Handle("/metrics", http::MetricsHandler(&metrics_));
   console_ = std::make_unique<console::Console>(console::ConsoleOptions{

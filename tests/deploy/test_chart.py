@@ -38,7 +38,8 @@ def jobs_of(objects, component):
 
 
 def secrets_of(job):
-    return [one["secret"]["secretName"] for one in job["spec"]["template"]["spec"]["volumes"] if "secret" in one]
+    volumes = job["spec"]["template"]["spec"]["volumes"]
+    return [one["secret"]["secretName"] for one in volumes if "secret" in one]
 
 
 @requires(programs.installed("helm"), "helm")
@@ -62,13 +63,15 @@ class Values(unittest.TestCase):
         self.assertNotIn("Service", kinds[kinds.index("StatefulSet"):], "kubectl applies them in this order")
 
     def test_only_the_named_image_is_finalized(self):
-        self.assertEqual([], jobs_of(render({**SECURE, "image": "steno:2", "finalize": "steno:1"}), "finalize"))
-        (job,) = jobs_of(render({**SECURE, "image": "steno:2", "finalize": "steno:2"}), "finalize")
+        values = {**SECURE, "image": "steno:2"}
+        self.assertEqual([], jobs_of(render({**values, "finalize": "steno:1"}), "finalize"))
+        (job,) = jobs_of(render({**values, "finalize": "steno:2"}), "finalize")
         self.assertEqual(["cluster", "finalize", "--host=steno:26257"], manifests.container(job)["args"])
         self.assertEqual(["root"], secrets_of(job))
 
     def test_a_job_restores(self):
-        values = {**SECURE, "backup": BACKUP, "restore": {"from": "s3://b/p", "database": "shop", "as": "old"}}
+        values = {**SECURE, "backup": BACKUP,
+                  "restore": {"from": "s3://b/p", "database": "shop", "as": "old"}}
         (job,) = jobs_of(render(values), "restore")
         container = manifests.container(job)
         self.assertEqual(["restore", "--host=steno:26257", "--from=s3://b/p", "--database=shop", "--as=old"],
@@ -80,7 +83,8 @@ class Values(unittest.TestCase):
 
     def test_larger_volumes_leave_the_stateful_set_alone(self):
         objects = render({**SECURE, "storage": {"enlargeTo": "20Gi"}})
-        self.assertEqual(manifests.only(render(SECURE), "StatefulSet"), manifests.only(objects, "StatefulSet"))
+        self.assertEqual(manifests.only(render(SECURE), "StatefulSet"),
+                         manifests.only(objects, "StatefulSet"))
         claims = named(objects, "PersistentVolumeClaim")
         self.assertEqual([f"data-steno-{i}" for i in range(3)], sorted(claims))
         for claim in claims.values():
@@ -169,7 +173,8 @@ class Values(unittest.TestCase):
     def test_cronjobs_take_the_backups_by_default(self):
         # None removes the default, as `helm upgrade --reuse-values` from an older chart does.
         objects = render({**SECURE, "backup": {**BACKUP, "by": None, "deadline": None}})
-        self.assertEqual(pod_spec(render(SECURE)), pod_spec(objects))
+        self.assertEqual(pod_spec(render({**SECURE, "settings": {"backup-max-age": 1800}})),
+                         pod_spec(objects))
         self.assertEqual({"steno-backup-full": 82800, "steno-backup-incremental": 3600},
                          {name: job["spec"]["jobTemplate"]["spec"]["activeDeadlineSeconds"]
                           for name, job in named(objects, "CronJob").items()})

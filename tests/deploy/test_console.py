@@ -194,6 +194,8 @@ class Console(unittest.TestCase):
             self.assertEqual("ann", owners)
             self.assertRegex(shows("/", "Replication slot orders_feed is stalled"), r"lost in \d+ [shm]")
             shows("/slots", ">stalled<")
+            c.wait_until(lambda: 'kind="slot_stalled",severity="warning"} 1' in browser.ask("/metrics")[1], 90,
+                         "the metric has a problem that only SQL finds", 1)
             # The history outlives a crash.
             number = third.number()
             history = f"SELECT min(time) FROM steno.metrics WHERE node = {number} AND interval_s = 10"
@@ -230,6 +232,8 @@ class Console(unittest.TestCase):
             shows("/map", '<li class="stuck" title')
             shows("/statements?window=604800", "UPDATE &quot;&lt;script&gt;")
             c.wait_until(lambda: first.metric("steno_ranges_unavailable") == 2, 30, "the metric agrees")
+            c.wait_until(lambda: 'without_quorum",severity="critical"} 1' in browser.ask("/metrics")[1], 60,
+                         "the metric of problems needs no quorum", 1)
 
     def test_a_failing_subscription_is_named(self) -> None:
         with c.Cluster(nodes=1) as cluster:

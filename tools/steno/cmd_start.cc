@@ -124,6 +124,9 @@ void AddScheduledBackupFlags(CLI::App* command, StartFlags* flags) {
                "Delete the backups that no restore point within this time needs, such as 30d "
                "(default: keep all)");
   AddKeyFileFlag(command, "backup-key-file", &flags->backup_key_file);
+  AddFlag(command, "backup-max-age", flags->server.backup_max_age_s,
+          "Report a problem if the newest backup is older, in seconds; 0: never")
+      ->check(CLI::Range(0, 1 << 30));
 }
 
 absl::Status SetBackupDestination(StartFlags* flags) {

@@ -4,12 +4,31 @@
 groups:
   - name: steno
     rules:
-      - alert: StenoRangeUnavailable
-        expr: max by (namespace, job) (steno_ranges_unavailable) > 0
-        for: 30s
+      # Whatever the cluster can tell by itself is a row of steno.problems, and needs no rule of its own.
+      - alert: StenoCriticalProblem
+        expr: max by (namespace, job, kind) (steno_problems{severity="critical"}) > 0
+        for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Some data can neither be read nor written, as most of its replicas are away
+          summary: "{{ $labels.kind }}: the console and steno.problems say what to do"
+      - alert: StenoProblem
+        expr: max by (namespace, job, kind) (steno_problems{severity="warning"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.kind }}: the console and steno.problems say what to do"
+      - alert: StenoHint
+        expr: max by (namespace, job, kind) (steno_problems{severity="hint"}) > 0
+        for: 1d
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.kind }}: the console and steno.problems say what to do"
+      # The rest need the history that Prometheus has, or a view from outside.
+      - alert: StenoReplicasDiffer
+        expr: sum by (namespace, job) (increase(steno_audit_differences_total[1h])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: An audit has found replicas with different data; the nodes' logs name the range
       - alert: StenoGone
         # A cluster that was scraped in the last week and is not now; failing that, no cluster at all.
         expr: >-
@@ -20,107 +39,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No node can be scraped
-      - alert: StenoNotServing
-        expr: steno_serving == 0
-        for: 2m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} takes no statements; its /health says why"
-      - alert: StenoReplicaMissing
-        expr: sum by (namespace, job) (steno_range_replicas_missing) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: Some data has fewer up-to-date replicas than it should have
-      - alert: StenoPlacementViolated
-        expr: max by (namespace, job) (steno_ranges_misplaced) > 0
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: Some data is not placed as its tablespace says; `steno node status` says why
-      - alert: StenoNodeSilent
-        expr: max by (namespace, job) (steno_nodes_silent) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: A node does not answer the others; `steno node status` names it
-      - alert: StenoCertificateExpires
-        expr: steno_certificate_expiry_timestamp_seconds > 0 and steno_certificate_expiry_timestamp_seconds - time() < 1209600
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: "The certificate of {{ $labels.instance }} expires within two weeks"
-      - alert: StenoCaExpires
-        expr: min by (namespace, job) (steno_ca_certificate_expiry_timestamp_seconds > 0) - time() < 5184000
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: The CA certificate expires within 60 days
-      - alert: StenoClientCertificateExpires
-        expr: min by (namespace, job) (steno_client_certificate_expiry_timestamp_seconds > 0) - time() < 1209600
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: A client certificate expires within two weeks; the nodes' logs name its role
-      - alert: StenoLoginRulesInvalid
-        expr: steno_login_rules_invalid > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has invalid login rules, and would not restart"
-      - alert: StenoLoginRulesDiffer
-        expr: max by (namespace, job) (steno_login_rules_checksum) != min by (namespace, job) (steno_login_rules_checksum)
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: The nodes have different login rules
-      - alert: StenoTokenKeysFailing
-        expr: steno_login_key_sources_failing > 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} cannot read the keys of a token issuer"
-      - alert: StenoOpenToAll
-        expr: steno_open_to_all > 0
-        for: 1h
-        labels: {severity: info}
-        annotations:
-          summary: "{{ $labels.instance }} runs with --insecure: whoever reaches it can read and change all data"
       - alert: StenoRestarts
         expr: changes(steno_process_start_time_seconds[30m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} starts again and again"
-      - alert: StenoDiskFills
-        expr: steno_disk_free_bytes / steno_disk_size_bytes < 0.15
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
       - alert: StenoDiskFullSoon
         expr: predict_linear(steno_disk_free_bytes[6h], 86400) < 0
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} will have filled its disk in a day"
-      - alert: StenoMemory
-        expr: steno_process_resident_bytes / steno_memory_limit_bytes > 0.9
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory"
       - alert: StenoOpenFiles
         expr: steno_open_files / steno_open_files_max > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its files open"
-      - alert: StenoManyClients
-        expr: steno_sql_connections / steno_sql_connections_max > 0.8
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the clients that it takes"
       - alert: StenoClientsRefused
         expr: increase(steno_sql_connections_refused_total[5m]) > 0
         labels: {severity: warning}
@@ -132,24 +67,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make a write durable"
-      - alert: StenoClock
-        expr: steno_clock_offset_seconds > steno_clock_offset_max_seconds / 2
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "The clocks of {{ $labels.instance }} and another node are {{ $value }} s apart"
-      - alert: StenoClockBehind
-        expr: steno_clock_lead_seconds > 60
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind the time that it has used"
-      - alert: StenoVersionsDiffer
-        expr: count by (namespace, job) (count by (namespace, job, version) (steno_build_info)) > 1
-        for: 1d
-        labels: {severity: info}
-        annotations:
-          summary: An upgrade has not come to its end, as nodes run different versions
       - alert: StenoAuditFileFailing
         expr: increase(steno_audit_file_failures_total[10m]) > 0
         labels: {severity: warning}
@@ -161,51 +78,6 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Somebody tries passwords at {{ $labels.instance }}; its log says from where"
-      - alert: StenoBackupOld
-        # The metric is 0 until the first backup; a new cluster has two days to take one.
-        expr: >-
-          time() - max by (namespace, job) (steno_backup_last_success_timestamp_seconds > 0) > 172800
-          or (max by (namespace, job) (steno_backup_last_success_timestamp_seconds) == 0
-              and group by (namespace, job) (last_over_time(steno_serving[1d] offset 2d)))
-        labels: {severity: warning}
-        annotations:
-          summary: No backup has succeeded for two days
-      - alert: StenoBackupBehind
-        expr: max by (namespace, job) (steno_backup_overdue_seconds) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: Scheduled backups have fallen behind, so recent changes cannot be restored; see steno.backup_status
-      - alert: StenoBackupFailing
-        expr: max by (namespace, job) (steno_backup_failing) > 0
-        for: 30m
-        labels: {severity: warning}
-        annotations:
-          summary: Scheduled backups report an error; see steno.backup_status
-      - alert: StenoSlotStalled
-        expr: max by (namespace, job) (steno_slot_lag_seconds) > 0.5 * max by (namespace, job) (steno_slot_retention_seconds)
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: A replication slot will be lost; restart its consumer or drop it (pg_replication_slots)
-      - alert: StenoSlotLost
-        expr: max by (namespace, job) (steno_slots_lost) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: A replication slot is lost; its consumer needs a new slot and a new copy
-      - alert: StenoSubscriptionFailing
-        expr: max by (namespace, job) (steno_subscriptions_failing) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: A subscription is failing; steno.subscription_status() shows the error
-      - alert: StenoScheduledJobFailing
-        expr: max by (namespace, job) (steno_cron_jobs_failing) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: A scheduled job is failing; cron.job_run_details shows the error
       - alert: StenoStatementsFail
         expr: sum by (namespace, job, instance) (rate(steno_sql_errors_by_class_total{class=~"53|57|58|XX"}[5m])) > 0.1
         for: 5m
@@ -224,11 +96,6 @@ groups:
         labels: {severity: info}
         annotations:
           summary: One transaction in five has to begin anew; pg_stat_statements says which
-      - alert: StenoFailuresNotRetried
-        expr: sum by (namespace, job) (increase(steno_txn_unretried_failures_total[1h])) >= 3
-        labels: {severity: warning}
-        annotations:
-          summary: An application seems not to retry after error 40001 and may lose data; the console names it
       - alert: StenoOldVersions
         expr: max by (namespace, job) (steno_gc_garbage_versions) > 1e7
         for: 2h

@@ -214,6 +214,10 @@ containers:
       {{- if $backup.encryptionSecret }}
       - {name: STENO_BACKUP_KEY_FILE, value: /etc/steno/encryption/backup.key}
       {{- end }}
+      {{- /* Six runs of the default schedule. The nodes cannot know how often the CronJobs run. */}}
+      {{- if and .Values.backup.to (not $backup) (eq .Values.backup.incremental "*/5 * * * *") (not (hasKey .Values.settings "backup-max-age")) }}
+      - {name: STENO_BACKUP_MAX_AGE, value: "1800"}
+      {{- end }}
       {{- if (.Values.loginRules).configMap }}
       - {name: STENO_HBA_FILE, value: /etc/steno/login/pg_hba.conf}
       - {name: STENO_IDENT_FILE, value: /etc/steno/login/pg_ident.conf}

@@ -166,6 +166,9 @@ MonitorService::MonitorService(const ServerOptions& options, const Clock* clock,
       ->AddGauge("steno_disk_reserve_bytes",
                  "--disk-reserve: with less free space, writes are rejected.")
       ->Set(options.disk_reserve_mb << 20);
+  registry
+      ->AddGauge("steno_backup_max_age_seconds", "--backup-max-age: an older backup is a problem.")
+      ->Set(options.backup_max_age_s);
 }
 
 void MonitorService::Attach(Node* node) {

@@ -26,7 +26,7 @@ constexpr DescriptorId kFirstMonitorViewId = 16250;
 constexpr DescriptorId kSlotsViewId = kFirstMonitorViewId + 3;
 
 // In these queries {NAME} stands for the monitoring table or view of that name. Severity 1 is
-// critical, 2 a warning and 3 a hint.
+// critical, 2 a warning and 3 a hint. Each kind but a hint raises an alert (console/problems.h).
 constexpr std::string_view kWorkloadProblems = R"(
 SELECT 2 AS severity, format('Session %s (%s) has been idle in a transaction for %s s%s', a.pid,
     a.usename, round(extract(epoch FROM clock_timestamp() - a.state_change)),
@@ -34,7 +34,8 @@ SELECT 2 AS severity, format('Session %s (%s) has been idle in a transaction for
       CASE WHEN w.waiters > 1 THEN 's' END) END)
   AS problem,
   format('End it with pg_terminate_backend(%s), and set idle_in_transaction_session_timeout. '
-    'Its last statement: %s', a.pid, left(a.query, 200)) AS action, '/sessions'::text AS page
+    'Its last statement: %s', a.pid, left(a.query, 200)) AS action, '/sessions'::text AS page,
+  'idle_transaction'::text AS kind
 FROM pg_catalog.pg_stat_activity a LEFT JOIN
   (SELECT blocked_by, count(*) AS waiters FROM {lock_waits} AS l GROUP BY 1) w
   ON w.blocked_by = a.pid
@@ -44,7 +45,7 @@ UNION ALL
 SELECT 2, format('Row %s in database %s is hot: %s writes per second, %s%% of all in its table',
     key, database, round(writes / 30), round(100 * writes / all_writes)),
   'Writers of one row take turns. Spread the value over several rows, or write it last in the '
-    'transaction', '/keys'
+    'transaction', '/keys', 'hot_row'
 FROM (SELECT key, database, hot, sum(writes) AS writes,
     sum(sum(writes)) OVER (PARTITION BY database, table_name) AS all_writes
   FROM {key_load} AS k WHERE time > clock_timestamp() - interval '30 s'
@@ -53,7 +54,7 @@ WHERE hot AND writes >= 150 AND 4 * writes >= all_writes
 UNION ALL
 SELECT 2, format('%s transactions have conflicted on %s', sum(conflicts), key),
   format('Shorten them, or lock the row first with SELECT ... FOR UPDATE. One statement: %s',
-    left(min(query), 200)), '/keys'
+    left(min(query), 200)), '/keys', 'conflicts'
 FROM {conflicts} AS c WHERE time > clock_timestamp() - interval '60 s' AND key IS NOT NULL
 GROUP BY database, key HAVING sum(conflicts) >= 50
 UNION ALL
@@ -63,7 +64,7 @@ SELECT 2, CASE WHEN state = 'lost' THEN format('Replication slot %s is lost', sl
   CASE WHEN state = 'lost' THEN 'Its consumer needs a new slot and a new copy of the tables. '
     ELSE format('It will be lost in %s. Check its consumer for errors, and restart it. ', remaining)
   END || format('If the slot is not needed: SELECT pg_drop_replication_slot(%L);', slot_name),
-  '/slots'
+  '/slots', 'slot_' || state
 FROM (SELECT slot_name, state, pid,
     max(words) FILTER (WHERE is_lag) AS lag, max(words) FILTER (WHERE NOT is_lag) AS remaining
   FROM (SELECT slot_name, state, pid, is_lag,
@@ -80,7 +81,7 @@ SELECT 1, format('Indexes in database %s were sorted by another version of ICU, 
     'cannot write their tables: %s', database,
     left(string_agg(index_name, ', ' ORDER BY index_name), 200)),
   format('Once all nodes have the same version, connect to that database and run: '
-    'ALTER DATABASE %I REFRESH COLLATION VERSION;', database), '/'
+    'ALTER DATABASE %I REFRESH COLLATION VERSION;', database), '/', 'outdated_index'
 FROM {outdated_indexes} AS o GROUP BY database
 UNION ALL
 SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_discarded,
@@ -88,7 +89,7 @@ SELECT 3, format('A query reads a whole table and discards %s rows: %s', rows_di
   coalesce('If it runs often, create an index: ' || (SELECT min(statement) FROM {index_hints} AS h
       WHERE h.dbid = p.dbid AND h.queryid = p.queryid),
     'If it runs often, look for an index that could serve its filter'),
-  '/statements?plan=' || queryid || '&dbid=' || dbid
+  '/statements?plan=' || queryid || '&dbid=' || dbid, 'missing_index'
 FROM (SELECT DISTINCT ON (dbid, queryid) * FROM {plans} AS s ORDER BY dbid, queryid, time DESC) p
 WHERE time > clock_timestamp() - interval '10 min' AND rows_discarded >= 10000)";
 
@@ -147,8 +148,11 @@ ViewPtr MakeMonitorView(DescriptorId id, std::string name, std::string text,
 const std::vector<ViewPtr>& MonitorViews() {
   static const auto* const views = [] {
     constexpr TypeId kText = TypeId::kText;
-    const std::vector<std::pair<std::string, TypeId>> problem = {
-        {"severity", TypeId::kInt4}, {"problem", kText}, {"action", kText}, {"page", kText}};
+    const std::vector<std::pair<std::string, TypeId>> problem = {{"severity", TypeId::kInt4},
+                                                                 {"problem", kText},
+                                                                 {"action", kText},
+                                                                 {"page", kText},
+                                                                 {"kind", kText}};
     const std::string workload(kWorkloadProblems);
     return new std::vector<ViewPtr>{
         MakeMonitorView(kFirstMonitorViewId, "problems",
@@ -301,7 +305,7 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
   if (table.name != "node_problems" || !sees_all) return;
   for (const auto& [what, remedy] : FindPatternProblems(context.snapshot)) {
     row.Set("severity", Datum::Int(2));
-    row.Text("problem", what).Text("action", remedy).Emit();
+    row.Text("problem", what).Text("action", remedy).Text("kind", "changed_definition").Emit();
   }
 }
 

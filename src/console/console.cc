@@ -245,17 +245,20 @@ Task<std::optional<sql::LoginSecret>> Console::FindSecretSoon(std::string user) 
   {
     absl::MutexLock lock(&mu_);
     if (stopped_) co_return std::nullopt;
-    scope_.Spawn(executor, ReadSecret(options_.sessions, std::move(user), read));
+    scope_.Spawn(executor, ReadSecret(options_.sessions, user, read));
   }
   const TimerId timer = executor->PostAfter(kSecretNsMax, [read] { read.Set(std::nullopt); });
   std::optional<sql::LoginSecret> secret = co_await read.GetFuture();
   executor->CancelTimer(timer);
+  if (!secret.has_value() && user == auth::kAdministrator) co_return options_.find_root_locally();
   co_return secret;
 }
 
 Task<sql::SqlResult<sql::LoginSecret>> Console::FindRoleSoon(std::string user) {
-  std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(std::move(user));
+  std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(user);
   if (secret.has_value()) co_return *std::move(secret);
+  // On a node without a replica of the catalog, a quorum that is only slow must not lock root out.
+  if (user == auth::kAdministrator) co_return co_await options_.sessions->FindSecret(std::move(user));
   co_return sql::errors::Make(sql::sqlstate::kCannotConnectNow,
                               "the login rules need the role's memberships, which cannot be read");
 }
@@ -334,6 +337,12 @@ Task<void> Console::WatchProblems(uint32_t self) {
 Task<sql::SqlStatus> Console::FindDatabase(Login* login, std::string peer) {
   std::vector<std::string> databases = {"defaultdb", "postgres"};
   const size_t usual = databases.size();
+  if (login->user == auth::kAdministrator) {
+    // No session can be opened then, and the pages that root has come for need none.
+    const ClusterReport cluster = co_await options_.survey();
+    login->database = databases[0];
+    if (cluster.health.HasLostCatalog()) co_return sql::SqlStatus();
+  }
   for (size_t i = 0;; ++i) {
     auto queries = co_await sessions_.Open(login, databases[i], peer);
     if (queries.has_value()) {

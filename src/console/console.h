@@ -43,6 +43,8 @@ struct ConsoleOptions {
   std::function<bool(const std::string& host)> is_own_host;
   // Asks all nodes, this one included.
   std::function<Task<ClusterReport>()> survey;
+  // What the node's own store says of root, if anything.
+  std::function<std::optional<sql::LoginSecret>()> find_root_locally;
   monitor::Monitor* monitor = nullptr;
 };
 
@@ -74,7 +76,7 @@ class Console {
   Task<void> WatchPasswords();
   // Whether the password is still the one that it was.
   Task<bool> IsLoggedIn(Login login) ABSL_LOCKS_EXCLUDED(mu_);
-  // nullopt: nobody can tell soon.
+  // nullopt: nobody can tell soon. For root, the node's own store answers then.
   Task<std::optional<sql::LoginSecret>> FindSecretSoon(std::string user) ABSL_LOCKS_EXCLUDED(mu_);
   Task<sql::SqlResult<sql::LoginSecret>> FindRoleSoon(std::string user);
   http::Response LoginPage(const std::string& complaint) const;

@@ -60,6 +60,8 @@ Task<login::Decision> LoginGuard::LogIn(Login* login, std::string secret, std::s
   if (authenticator_ == nullptr) co_return login::Decision();
   FormDialogue dialogue(this, login, secret);
   login::Attempt attempt{{login->user, std::move(peer)}, std::nullopt};
+  // Other roles can see nothing without a quorum, so they may as well wait for it.
+  if (login->user == auth::kAdministrator) attempt.find_role = find_role_;
   login::Decision decision = co_await authenticator_->Authenticate(std::move(attempt), &dialogue);
   if (decision.denial.has_value()) co_return decision;
   login->verifier = decision.verifier;

@@ -54,7 +54,8 @@ Task<bool> Visit::MayMonitor() {
 
 Task<const ClusterReport*> Visit::Cluster() {
   if (!co_await MayMonitor()) {
-    page_.Paragraph("Node status is visible only to members of pg_monitor.");
+    page_.Paragraph(has_sql() ? "Node status is visible only to members of pg_monitor."
+                              : "Your privileges cannot be read now. Root can see the node status.");
     co_return nullptr;
   }
   if (!cluster_.has_value()) cluster_ = co_await options_.survey();

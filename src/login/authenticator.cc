@@ -51,7 +51,7 @@ Task<Decision> Authenticator::Authenticate(Attempt attempt, Dialogue* dialogue) 
   std::shared_ptr<const RuleSet> current = rules_.Current();
   if (current == nullptr) {
     if (client.certificate.has_value()) co_return co_await CheckOwnCertificate(&attempt);
-    co_return co_await CheckPassword(&client, dialogue);
+    co_return co_await CheckPassword(&attempt, dialogue);
   }
   RuleCheck check(std::move(current), client, RoleFinder(attempt));
   auto rules = co_await check.FindRules(attempt.database);
@@ -62,14 +62,15 @@ Task<Decision> Authenticator::Authenticate(Attempt attempt, Dialogue* dialogue) 
   Decision decision{Denial{sql::errors::Make(sql::sqlstate::kInvalidAuthorization, why), why}};
   for (const auth::HbaRule* const rule : *rules) {
     if (!dialogue->Offers(*rule)) continue;
-    decision = co_await Follow(rule, &check, &client, dialogue);
+    decision = co_await Follow(rule, &check, &attempt, dialogue);
     if (!decision.denial.has_value() || rule->method == auth::HbaMethod::kPassword) break;
   }
   co_return decision;
 }
 
 Task<Decision> Authenticator::Follow(const auth::HbaRule* rule, RuleCheck* check,
-                                     const Client* client, Dialogue* dialogue) {
+                                     const Attempt* attempt, Dialogue* dialogue) {
+  const Client* const client = &attempt->client;
   const bool by_certificate = rule->method == auth::HbaMethod::kCertificate;
   const std::string_view method = by_certificate ? kByCertificate : NameOf(rule->method);
   const auto certified = co_await check->CheckCertificate(rule);
@@ -80,7 +81,7 @@ Task<Decision> Authenticator::Follow(const auth::HbaRule* rule, RuleCheck* check
   }
   if (!rule->takes_token()) {
     CHECK(rule->method == auth::HbaMethod::kPassword);
-    co_return co_await CheckPassword(client, dialogue);
+    co_return co_await CheckPassword(attempt, dialogue);
   }
   // Tokens cannot be guessed, so failures are not throttled.
   auto token = co_await dialogue->AskToken(rule);
@@ -113,10 +114,10 @@ Task<Decision> Authenticator::CheckOwnCertificate(const Attempt* attempt) {
       kByCertificate};
 }
 
-Task<Decision> Authenticator::CheckPassword(const Client* client, Dialogue* dialogue) {
+Task<Decision> Authenticator::CheckPassword(const Attempt* attempt, Dialogue* dialogue) {
   const std::string_view method = NameOf(auth::HbaMethod::kPassword);
   if (dialogue->has_proved_password()) co_return Decision{.method = method};
-  auto verifier = co_await ProvePassword(client, dialogue);
+  auto verifier = co_await ProvePassword(attempt, dialogue);
   if (!verifier.has_value()) co_return Decision{verifier.error(), method};
   co_return Decision{.method = method, .verifier = *std::move(verifier)};
 }
@@ -171,10 +172,12 @@ bool Authenticator::IsOfEmptyPassword(const std::string& verifier) {
   return false;
 }
 
-Task<Result<std::string, Denial>> Authenticator::ProvePassword(const Client* client,
+Task<Result<std::string, Denial>> Authenticator::ProvePassword(const Attempt* attempt,
                                                                Dialogue* dialogue) {
   CO_RETURN_IF_ERROR(co_await dialogue->BeginPassword());
-  const sql::SqlResult<sql::LoginSecret> secret = co_await sessions_.FindSecret(client->user);
+  const Client* const client = &attempt->client;
+  const RuleCheck::FindRole find_role = RoleFinder(*attempt);
+  const sql::SqlResult<sql::LoginSecret> secret = co_await find_role(client->user);
   if (!secret.has_value()) co_return Denial{secret.error(), secret.error().message};
   const std::optional<auth::Verifier> verifier = auth::ParseVerifier(secret->verifier);
   if (!verifier.has_value()) {

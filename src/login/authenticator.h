@@ -48,7 +48,7 @@ class Dialogue {
 struct Attempt {
   Client client;
   std::optional<std::string> database;  // none: any
-  // Reads a role for the rules. Empty: as for a password, which may wait for a quorum.
+  // Reads a role for the rules and the password. Empty: from the catalog, which needs a quorum.
   RuleCheck::FindRole find_role = nullptr;
 };
 
@@ -74,12 +74,12 @@ class Authenticator {
 
  private:
   RuleCheck::FindRole RoleFinder(const Attempt& attempt);
-  Task<Decision> Follow(const auth::HbaRule* rule, RuleCheck* check, const Client* client,
+  Task<Decision> Follow(const auth::HbaRule* rule, RuleCheck* check, const Attempt* attempt,
                         Dialogue* dialogue);
   Task<Decision> CheckOwnCertificate(const Attempt* attempt);
-  Task<Decision> CheckPassword(const Client* client, Dialogue* dialogue);
+  Task<Decision> CheckPassword(const Attempt* attempt, Dialogue* dialogue);
   // Returns the role's verifier.
-  Task<Result<std::string, Denial>> ProvePassword(const Client* client, Dialogue* dialogue)
+  Task<Result<std::string, Denial>> ProvePassword(const Attempt* attempt, Dialogue* dialogue)
       ABSL_LOCKS_EXCLUDED(mu_);
   // Waits until the brake allows a check. Returns the pause before a refusal.
   Task<Result<int64_t, Denial>> AwaitCheck(std::string who, std::string verifier,

@@ -387,6 +387,11 @@ absl::Status Server::Impl::StartHttp() {
       .insecure = options_.insecure,
       .is_own_host = [this](const std::string& host) { return IsOwnHost(host); },
       .survey = [this] { return Survey(); },
+      .find_root_locally = [this]() -> std::optional<sql::LoginSecret> {
+        absl::MutexLock lock(&mu_);
+        if (store_.engine == nullptr) return std::nullopt;
+        return FindRootLocally(*store_.engine, sessions_.confirmed_root(), clock_.WallUs());
+      },
       .monitor = monitor_.get()});
   http_server_->HandlePages(
       [this](http::Request request) { return console_->Answer(std::move(request)); });

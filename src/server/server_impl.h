@@ -167,7 +167,7 @@ class Server::Impl {
   AsioExecutor link_executor_{1};
   link::LinkTransport transport_{&link_executor_};
   std::unique_ptr<rpc::RpcServer> rpc_server_;
-  SessionGate sessions_;
+  SessionGate sessions_{&clock_};
   std::unique_ptr<login::Authenticator> authenticator_;
   std::unique_ptr<MonitorService> monitor_;
   std::unique_ptr<HealthMetrics> health_metrics_;

@@ -86,7 +86,8 @@ TEST_F(ServerTest, AStoreThatWasNotMadeToItsEndIsBegunAnew) {
 
 TEST(SessionGate, SaysWhatItWaitsFor) {
   AsioExecutor executor(1);
-  SessionGate sessions;
+  const SystemClock clock;
+  SessionGate sessions(&clock);
   const auto refusal = [&] {
     absl::Notification done;
     std::string message;

@@ -10,6 +10,10 @@
 #include <utility>
 #include <vector>
 
+#include "absl/synchronization/mutex.h"
+#include "auth/certificate.h"
+#include "runtime/clock.h"
+#include "server/services/local_root.h"
 #include "sql/session/session.h"
 #include "sql/types/errors.h"
 #include "sql/types/sqlstate.h"
@@ -18,6 +22,9 @@ namespace steno::server {
 
 class SessionGate final : public sql::SessionFactory {
  public:
+  // `clock` outlives it.
+  explicit SessionGate(const Clock* clock) : clock_(*clock) {}
+
   // From now on `sessions` opens them; it outlives the last.
   void Set(sql::SessionFactory* sessions) { sessions_.store(sessions, std::memory_order_release); }
 
@@ -27,7 +34,17 @@ class SessionGate final : public sql::SessionFactory {
   Task<sql::SqlResult<sql::LoginSecret>> FindSecret(std::string user) override {
     sql::SessionFactory* sessions = sessions_.load(std::memory_order_acquire);
     if (sessions == nullptr) co_return NotReady();
-    co_return co_await sessions->FindSecret(std::move(user));
+    sql::SqlResult<sql::LoginSecret> secret = co_await sessions->FindSecret(user);
+    if (secret.has_value() && user == auth::kAdministrator) {
+      absl::MutexLock lock(&mu_);
+      root_ = {secret->why_not.empty() ? secret->verifier : "", clock_.WallUs()};
+    }
+    co_return secret;
+  }
+  // What the last login of root on any port has learned.
+  ConfirmedPassword confirmed_root() const {
+    absl::MutexLock lock(&mu_);
+    return root_;
   }
 
   Task<sql::SqlResult<std::unique_ptr<sql::Session>>> Open(sql::SessionOptions options) override {
@@ -64,6 +81,9 @@ class SessionGate final : public sql::SessionFactory {
             : "the node is starting");
   }
 
+  const Clock& clock_;
+  mutable absl::Mutex mu_;
+  ConfirmedPassword root_ ABSL_GUARDED_BY(mu_);
   std::atomic<sql::SessionFactory*> sessions_ = nullptr;
   std::atomic<bool> waiting_ = false;
 };

@@ -166,6 +166,12 @@ def check_lost_quorum(browser: webdriver.Chrome, cluster: c.Cluster) -> None:
     for page, text in (("Overview", "are unavailable: no quorum"), ("Map", "no quorum</span>")):
         wait_for(browser, page, text)
         check_page(browser, f"no-quorum-{page.lower()}")
+    browser.delete_all_cookies()
+    log_in(browser, cluster.nodes[0], "wrong")
+    assert "Wrong" in browser.find_element(By.CLASS_NAME, "bad").text
+    browser.get_log("browser")  # tells of the refusal's status
+    log_in(browser, cluster.nodes[0], "open sesame")
+    assert "are unavailable: no quorum" in browser.page_source, browser.page_source
 
 
 def main() -> None:

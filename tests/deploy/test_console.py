@@ -14,7 +14,7 @@ import unittest
 import urllib.parse
 
 from harness import cluster as c
-from harness.secure_cluster import SecureNode, make_certificates
+from harness.secure_cluster import SecureCluster, SecureNode, make_certificates
 
 PAGES = ["/", "/charts", "/charts?window=604800", "/map", "/keys", "/statements", "/sessions", "/data",
          "/operations", "/nodes", "/nodes?node=1&window=3600", "/slots", "/subscriptions"]
@@ -276,6 +276,27 @@ class Console(unittest.TestCase):
             self.assertEqual('"Odd name"; b; lower("Odd name")', cluster.sql(open_hints))
             cluster.sql('CREATE INDEX ON "S".t (lower("Odd name"))')
             self.assertEqual('"Odd name"; b', cluster.sql(open_hints))
+
+    def test_root_logs_in_without_a_quorum(self) -> None:
+        with SecureCluster(nodes=3) as cluster:
+            cluster.start()
+            c.wait_until(cluster.whole, 60, "all ranges are replicated")
+            survivor, *others = cluster.nodes
+            others[0].sql("ALTER ROLE root PASSWORD 'old'")
+            others[0].sql("ALTER ROLE root PASSWORD 'new'")
+            applied = "SELECT max(replication_lag) FROM steno.metrics WHERE time > '%s'" % survivor.sql("SELECT now()")
+            c.wait_until(lambda: survivor.sql(applied) == "0", 60, "all have applied it")
+            for node in others:
+                node.kill()
+            # After a restart, nothing that the node has remembered helps.
+            survivor.kill()
+            survivor.start()
+            c.wait_until(lambda: survivor.health("/livez") == 200, 30, "the survivor runs")
+            browser = Browser(survivor, f"{cluster.certs}/ca.crt")
+            c.wait_until(lambda: browser.log_in("root", "new") == 303, 60, "root logs in", 1)
+            self.assertIn("unavailable: no quorum", browser.ask("/")[1])
+            self.assertNotIn("No backup has been taken", browser.ask("/")[1])
+            self.assertIn("Wrong", browser.ask("/login", {"user": "root", "password": "old"})[1])
 
     def test_passwords_and_certificates(self) -> None:
         with c.Cluster(nodes=1) as cluster:

@@ -423,6 +423,17 @@ Task<http::Response> Console::Show(http::Request request, Login login) {
   Page page(std::string(route->item.label), login.token);
   Visit visit(&options_, &sessions_, &request, &login, &page);
   co_await visit.Begin();
+  if (request.posts && route->show == ShowSessions) {
+    Notice outcome = co_await SignalSession(&visit);
+    logins_.SetNotice(login.id, std::move(outcome));
+    co_await visit.End();
+    // Otherwise a reload would signal the session's next statement.
+    co_return Redirect(request.path);
+  }
+  if (!login.notice.text.empty()) {
+    page.Paragraph(login.notice.text, login.notice.is_failure ? "bad" : "good");
+    logins_.SetNotice(login.id, {});
+  }
   co_await route->show(&visit);
   co_await visit.End();
   std::vector<MenuItem> menu(std::size(kRoutes));

@@ -43,6 +43,12 @@ std::optional<Login> Logins::Find(std::string_view id, int64_t now_ns) const {
   return found->second;
 }
 
+void Logins::SetNotice(std::string_view id, Notice notice) {
+  absl::MutexLock lock(&mu_);
+  const auto found = all_.find(id);
+  if (found != all_.end()) found->second.notice = std::move(notice);
+}
+
 void Logins::End(std::string_view id) {
   absl::MutexLock lock(&mu_);
   const auto found = all_.find(id);

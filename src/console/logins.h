@@ -16,6 +16,12 @@
 
 namespace steno::console {
 
+// The outcome of a form, for the page that follows it.
+struct Notice {
+  std::string text;
+  bool is_failure = false;
+};
+
 struct Login {
   std::string user;
   std::string database;  // that pages are about where they name none
@@ -25,6 +31,7 @@ struct Login {
   int64_t ends_ns = 0;
   std::string bearer = {};  // the JWT that it was made with, in place of a password
   std::string id = {};      // in its cookie
+  Notice notice = {};
 };
 
 class Logins {
@@ -36,6 +43,7 @@ class Logins {
   // Gives what names it from now on. Sets what has a default.
   std::string Begin(Login login, int64_t now_ns) ABSL_LOCKS_EXCLUDED(mu_);
   std::optional<Login> Find(std::string_view id, int64_t now_ns) const ABSL_LOCKS_EXCLUDED(mu_);
+  void SetNotice(std::string_view id, Notice notice) ABSL_LOCKS_EXCLUDED(mu_);
   void End(std::string_view id) ABSL_LOCKS_EXCLUDED(mu_);
   // The roles and verifiers of the logins that were made with a password.
   std::set<std::pair<std::string, std::string>> Passwords(int64_t now_ns) const

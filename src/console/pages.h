@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "console/logins.h"
 #include "console/problems.h"
 #include "runtime/task.h"
 
@@ -24,6 +25,8 @@ Task<void> ShowStatements(Visit* visit);
 
 // workload_pages.cc
 Task<void> ShowSessions(Visit* visit);
+// Does what a button of that page asks for.
+Task<Notice> SignalSession(Visit* visit);
 Task<void> ShowKeys(Visit* visit);
 
 // data_pages.cc

@@ -22,6 +22,7 @@ class Collector final : public sql::ResultSink {
     for (const sql::ResultColumn& column : columns) result_.columns.push_back(column.name);
   }
   Task<bool> OnRows(const sql::Batch& batch) override {
+    if (result_.rows.size() + batch.rows() > rows_max_) result_.is_cut = true;
     for (size_t row = 0; row < batch.rows() && result_.rows.size() < rows_max_; ++row) {
       auto& out = result_.rows.emplace_back();
       for (size_t column = 0; column < batch.columns(); ++column) {

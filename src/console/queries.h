@@ -24,6 +24,7 @@ struct Result {
   std::vector<std::vector<std::optional<std::string>>> rows;
   std::string error;                 // empty: it went well
   std::vector<std::string> notices;  // warnings, too
+  bool is_cut = false;               // there were more rows
   // "" for NULL, and for what is not there.
   std::string Get(size_t row, size_t column) const;
 };

@@ -54,8 +54,9 @@ Task<bool> Visit::MayMonitor() {
 
 Task<const ClusterReport*> Visit::Cluster() {
   if (!co_await MayMonitor()) {
-    page_.Paragraph(has_sql() ? "Node status is visible only to members of pg_monitor."
-                              : "Your privileges cannot be read now. Root can see the node status.");
+    page_.Paragraph(has_sql()
+                        ? "Node status is visible only to members of pg_monitor."
+                        : "Your privileges cannot be read now. Root can see the node status.");
     co_return nullptr;
   }
   if (!cluster_.has_value()) cluster_ = co_await options_.survey();
@@ -83,8 +84,14 @@ Task<std::shared_ptr<const monitor::StatementHistory>> Visit::ReadStatements(
   return options_.monitor->ReadStatements({span});
 }
 
+void NoteCut(size_t shown, Page* page) {
+  page->Paragraph("This list ends after " + FormatCount(shown, "row") + ". There are more.",
+                  "warn");
+}
+
 bool CheckResult(const Result& result, Page* page) {
   for (const std::string& notice : result.notices) page->Paragraph(notice, "warn");
+  if (result.is_cut) NoteCut(result.rows.size(), page);
   if (!result.error.empty()) page->Paragraph(result.error, "bad");
   return result.error.empty();
 }

@@ -66,7 +66,8 @@ class Visit {
   std::optional<ClusterReport> cluster_;
 };
 
-// Shows the result's notices and error. Returns whether it has succeeded.
+void NoteCut(size_t shown, Page* page);
+// Shows the result's notices and error, and whether it is cut. Returns whether it has succeeded.
 bool CheckResult(const Result& result, Page* page);
 // `kinds`: of the columns' cells.
 std::vector<Row> RowsOf(const Result& result, const std::vector<std::string>& kinds);

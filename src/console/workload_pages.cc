@@ -4,8 +4,10 @@
 #include <cmath>
 #include <map>
 #include <set>
+#include <tuple>
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
 #include "console/format.h"
 #include "console/pages.h"
 #include "console/pictures.h"
@@ -41,64 +43,95 @@ std::vector<HeatRow> BusiestRows(const Result& load) {
   return busiest;
 }
 
-Task<void> SignalSession(Visit* visit) {
-  int32_t process = 0;
-  const std::string action = FieldOf(visit->request().body, "action");
-  const bool known = action == "cancel" || action == "terminate";
-  if (!known || !absl::SimpleAtoi(FieldOf(visit->request().body, "subject"), &process))
-    co_return visit->page().Paragraph("The form names no session or no known action.", "bad");
-  const Result done =
-      co_await visit->Query(fmt::format("SELECT pg_{}_backend({})", action, process));
-  if (CheckResult(done, &visit->page()) && done.Get(0, 0) == "t") {
-    visit->page().Paragraph(fmt::format("Session {} was asked to {}.", process,
-                                        action == "cancel" ? "cancel its statement" : "disconnect"),
-                            "good");
+enum SessionColumn : uint8_t {
+  kSessionPid, kSessionRole, kSessionDatabase, kSessionApplication, kSessionAddress, kSessionState,
+  kSessionWait, kSessionBlockers, kSessionSeconds, kSessionQuery, kSessionKey,
+};
+
+// Returns the number of sessions that wait for each one, by its process id.
+std::map<std::string, size_t> CountWaiters(const Result& sessions) {
+  std::map<std::string, size_t> waiters;
+  for (size_t i = 0; i < sessions.rows.size(); ++i) {
+    const std::vector<std::string> blockers =
+        absl::StrSplit(sessions.Get(i, kSessionBlockers), ", ", absl::SkipEmpty());
+    for (const std::string& blocker : blockers) ++waiters[blocker];
   }
+  return waiters;
+}
+
+Row SessionRow(const Result& sessions, size_t row, size_t waiters) {
+  const auto get = [&](SessionColumn column) { return sessions.Get(row, column); };
+  const std::string state = get(kSessionState);
+  Cell buttons{.text = "", .kind = "short", .subject = get(kSessionPid)};
+  // An idle session has no statement to cancel, and keeps its locks.
+  if (!state.starts_with("idle")) buttons.actions.emplace_back("Cancel", "cancel");
+  buttons.actions.emplace_back("Disconnect", "terminate");
+  return {{get(kSessionPid)},
+          std::move(buttons),
+          waiters == 0 ? Cell{""} : Cell{FormatCount(waiters, "session"), "bad short"},
+          NodeCell(static_cast<uint32_t>(monitor::NumberIn(get(kSessionPid))) >> sql::kSessionBits),
+          {state, state == "active"              ? "state good"
+                  : state.starts_with("idle in") ? "state warn"
+                                                 : "state"},
+          DurationCell(get(kSessionSeconds)),
+          {get(kSessionQuery), "code"},
+          get(kSessionBlockers).empty()
+              ? Cell{get(kSessionWait)}
+              : Cell{"session " + get(kSessionBlockers) + get(kSessionKey), "bad prose"},
+          {get(kSessionRole)},
+          {fmt::format("{}\n{} {}", get(kSessionDatabase), get(kSessionApplication),
+                       get(kSessionAddress)),
+           "lines"}};
 }
 
 }  // namespace
 
+Task<Notice> SignalSession(Visit* visit) {
+  int32_t process = 0;
+  const std::string action = FieldOf(visit->request().body, "action");
+  const bool known = action == "cancel" || action == "terminate";
+  if (!known || !absl::SimpleAtoi(FieldOf(visit->request().body, "subject"), &process))
+    co_return Notice{"The form names no session or no known action.", true};
+  if (!visit->has_sql()) co_return Notice{"No session was signalled.", true};
+  const Result done =
+      co_await visit->Query(fmt::format("SELECT pg_{}_backend({})", action, process));
+  if (!done.error.empty()) co_return Notice{done.error, true};
+  if (done.Get(0, 0) != "t") co_return Notice{fmt::format("Session {} was not found.", process), true};
+  co_return Notice{fmt::format("Session {} was asked to {}.", process,
+                               action == "cancel" ? "cancel its statement" : "disconnect")};
+}
+
 Task<void> ShowSessions(Visit* visit) {
+  constexpr size_t kSessionsShown = 500;
   Page& page = visit->page();
   if (!visit->has_sql()) co_return;
-  if (visit->request().posts) co_await SignalSession(visit);
   co_await visit->NoteUnreachableNodes("sessions");
   const Result result = co_await visit->Query(
-      "SELECT pid, usename, datname, application_name, client_addr, state, "
+      "SELECT a.pid, usename, datname, application_name, client_addr, state, "
       "CASE WHEN wait_event = 'SyncRep' THEN 'replication' WHEN wait_event_type <> 'Client' "
       "THEN wait_event_type || ': ' || wait_event END, "
-      "array_to_string(pg_blocking_pids(pid), ', '), "
+      "array_to_string(pg_blocking_pids(a.pid), ', '), "
       "extract(epoch FROM clock_timestamp() - coalesce(xact_start, state_change)), query, "
-      "(SELECT ' on ' || min(w.key) FROM pg_steno.lock_waits w WHERE w.pid = a.pid) "
-      "FROM pg_stat_activity a WHERE pid <> pg_backend_pid() "
-      "ORDER BY cardinality(pg_blocking_pids(pid)) DESC, state = 'active' DESC, xact_start");
+      "' on ' || w.key FROM pg_stat_activity a LEFT JOIN "
+      "(SELECT pid, min(key) AS key FROM pg_steno.lock_waits GROUP BY 1) w ON w.pid = a.pid "
+      "WHERE a.pid <> pg_backend_pid() ORDER BY state = 'active' DESC, xact_start",
+      /*rows_max=*/SIZE_MAX);
   if (!CheckResult(result, &page)) co_return;
   if (result.rows.empty()) co_return page.Paragraph("There are no other sessions.");
-  std::vector<Row> rows;
-  rows.reserve(result.rows.size());
+  std::map<std::string, size_t> waiters = CountWaiters(result);
+  // First those that block and do not wait themselves: ending one of them frees the others.
+  std::multimap<std::tuple<bool, size_t, bool>, size_t, std::greater<>> ranked;
   for (size_t i = 0; i < result.rows.size(); ++i) {
-    const auto process = static_cast<uint32_t>(monitor::NumberIn(result.Get(i, 0)));
-    const std::string state = result.Get(i, 5);
-    const std::string blockers = result.Get(i, 7);
-    rows.push_back(
-        {{result.Get(i, 0)},
-         NodeCell(process >> sql::kSessionBits),
-         {state, state == "active"              ? "state good"
-                 : state.starts_with("idle in") ? "state warn"
-                                                : "state"},
-         DurationCell(result.Get(i, 8)),
-         {result.Get(i, 9), "code"},
-         blockers.empty() ? Cell{result.Get(i, 6)}
-                          : Cell{"session " + blockers + result.Get(i, 10), "bad prose"},
-         {result.Get(i, 1)},
-         {fmt::format("{}\n{} {}", result.Get(i, 2), result.Get(i, 3), result.Get(i, 4)), "lines"},
-         {.text = "",
-          .kind = "short",
-          .actions = {{"Cancel", "cancel"}, {"Disconnect", "terminate"}},
-          .subject = result.Get(i, 0)}});
+    const size_t count = waiters[result.Get(i, kSessionPid)];
+    const bool waits = !result.Get(i, kSessionBlockers).empty();
+    ranked.emplace(std::tuple(count > 0 && !waits, count, waits), i);
   }
-  page.AddTable({"Session", "Node", "State", "Duration", "Current or last statement", "Waiting for",
-                 "Role", "Database and client", ""},
+  std::vector<Row> rows;
+  for (auto it = ranked.begin(); it != ranked.end() && rows.size() < kSessionsShown; ++it)
+    rows.push_back(SessionRow(result, it->second, std::get<1>(it->first)));
+  if (rows.size() < ranked.size()) NoteCut(rows.size(), &page);
+  page.AddTable({"Session", "", "Blocks", "Node", "State", "Duration", "Current or last statement",
+                 "Waiting for", "Role", "Database and client"},
                 rows, "/sessions");
 }
 

@@ -142,10 +142,17 @@ def check_pages(browser: webdriver.Chrome, cluster: c.Cluster) -> None:
             assert text in browser.page_source, browser.page_source
             check_page(browser, name)
         click(browser, "Sessions")
+        set_screen(browser, 1280, 600, THEMES[0])
+        blocker = browser.find_element(By.XPATH, "//tr[td[contains(., 'idle in transaction')]]")
+        (button,) = blocker.find_elements(By.TAG_NAME, "button")
+        assert button.text == "Disconnect" and button.rect["x"] + button.rect["width"] < 1280, button.rect
+        assert "1 session" in blocker.text, blocker.text
         row = browser.find_element(By.XPATH, "//tr[td[starts-with(text(), 'session ')]]")
         row.find_element(By.XPATH, ".//button[text()='Cancel']").click()
         assert "was asked to cancel its statement" in browser.page_source
         assert "57014" in waiter.process.stdout.readline()
+        browser.refresh()
+        assert "was asked to" not in browser.page_source, "a reload has repeated the form"
 
 
 def check_failover(browser: webdriver.Chrome, cluster: c.Cluster) -> None:

@@ -110,7 +110,9 @@ class Console(unittest.TestCase):
                 self.assertEqual(403, browser.ask("/sessions", end)[0])
                 end["token"] = browser.token()
                 self.assertEqual(403, browser.ask("/sessions", end, Origin="http://evil.example")[0])
-                self.assertIn("was asked to disconnect", browser.ask("/sessions", end)[1])
+                self.assertEqual(303, browser.ask("/sessions", end)[0])
+                self.assertIn("was asked to disconnect", browser.ask(browser.headers["location"])[1])
+                self.assertNotIn("was asked to disconnect", browser.ask("/sessions")[1])
             self.assertEqual(421, browser.ask("/", Host="evil.example")[0])
             self.assertEqual(413, browser.ask("/sessions", {"x": "y" * 20_000})[0])
             ann = Browser(cluster.nodes[0])
@@ -175,7 +177,9 @@ class Console(unittest.TestCase):
                     waiter.process.stdin.write(f"""UPDATE "{EVIL}" SET n = 1 WHERE id = 'row1';\n""")
                     waiter.process.stdin.flush()
                     shows("/", "and blocks 1 other session")
-                    shows("/sessions", "/primary/row1")
+                    blocker = shows("/sessions", "/primary/row1").split("<tr>")[2]
+                    for text, is_there in ("idle in", True), (">1 session<", True), (">Cancel<", False):
+                        self.assertEqual(is_there, text in blocker, blocker)
                     shows("/", "/primary/row7 in database defaultdb is hot")
                     self.assertIn("<rect", shows("/keys", "/primary/row7"))
                 finally:

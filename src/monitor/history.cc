@@ -24,6 +24,9 @@ static_assert(kEventsOffset ==
                   kSampleBytes);
 static_assert(kSeriesCount * sizeof(float) + 2 * sizeof(uint64_t) == kSampleBytes);
 
+constexpr Series kRateSeries[] = {kStatementRate, kErrorRate, kRetryRate, kCpuCores};
+constexpr Series kPeakSeries[] = {kMedianMs, kP99Ms, kReplicationLag, kReplicasMissing};
+
 constexpr std::pair<std::string_view, Series> kSources[] = {
     {"steno_sql_statements_total", kStatementRate},
     {"steno_sql_errors_total", kErrorRate},
@@ -131,17 +134,44 @@ History::Sample History::Summarize(const Ring& ring, const Reading& start, const
   // have this node's share twice, as the others have served it meanwhile.
   if (ring.interval_s > kSampleEveryS)
     elapsed_s = std::max(elapsed_s, static_cast<double>(ring.interval_s));
-  for (const Series rate : {kStatementRate, kErrorRate, kRetryRate, kCpuCores}) {
-    values[rate] = (end.values[rate] - start.values[rate]) / elapsed_s;
+  for (const Series rate : kRateSeries) {
+    values[rate] = (end.values[rate] - start.values[rate]) / elapsed_s + ring.earlier.values[rate];
   }
   values[kMedianMs] = QuantileMs(start, end, 0.5);
   values[kP99Ms] = QuantileMs(start, end, 0.99);
   values[kReplicationLag] = ring.lag;
   values[kReplicasMissing] = ring.missing;
+  for (const Series peak : kPeakSeries) {
+    if (ring.earlier.time_s != 0) values[peak] = std::fmax(values[peak], ring.earlier.values[peak]);
+  }
   Sample sample{.time_s = end.time_s / ring.interval_s * ring.interval_s};
   std::ranges::transform(values, sample.values.begin(),
                          [](double v) { return static_cast<float>(v); });
   return sample;
+}
+
+History::Sample History::Condense(const Ring& ring, int64_t end_s) const {
+  const std::vector<Sample> parts = Between(rings_[0], end_s - ring.interval_s, end_s);
+  if (parts.empty()) return {};
+  Sample sample{.time_s = end_s, .values = parts.back().values};
+  const float share = static_cast<float>(kSampleEveryS) / static_cast<float>(ring.interval_s);
+  for (const Series rate : kRateSeries) sample.values[rate] = 0;
+  for (const Sample& part : parts) {
+    for (const Series rate : kRateSeries) sample.values[rate] += part.values[rate] * share;
+    // The histograms are gone, so the highest percentile stands for all.
+    for (const Series peak : kPeakSeries)
+      sample.values[peak] = std::fmax(sample.values[peak], part.values[peak]);
+  }
+  return sample;
+}
+
+std::optional<History::Sample> History::Resume(Ring* ring, int64_t now_s) const {
+  const int64_t last_s = std::ranges::max(rings_[0].slots, {}, &Sample::time_s).time_s;
+  if (last_s % ring->interval_s == 0 || last_s > now_s) return std::nullopt;
+  const Sample open = Condense(*ring, (last_s / ring->interval_s + 1) * ring->interval_s);
+  if (open.time_s <= now_s) return open;
+  ring->earlier = open;
+  return std::nullopt;
 }
 
 std::vector<FileWrite> History::Add(const Reading& reading) {
@@ -151,18 +181,24 @@ std::vector<FileWrite> History::Add(const Reading& reading) {
     ring.lag = std::max(ring.lag, reading.values[kReplicationLag]);
     ring.missing = std::max(ring.missing, reading.values[kReplicasMissing]);
     const int64_t interval = reading.time_s / ring.interval_s;
+    std::optional<Sample> ended;
     if (!ring.start.has_value()) {
       ring.start = reading;
+      ended = Resume(&ring, reading.time_s);
     } else if (interval != ring.start->time_s / ring.interval_s &&
                reading.monotonic_s > ring.start->monotonic_s) {
-      const size_t slot = static_cast<size_t>(interval) % ring.slots.size();
-      ring.slots[slot] = Summarize(ring, *ring.start, reading);
-      ByteWriter out;
-      out.U64(static_cast<uint64_t>(ring.slots[slot].time_s));
-      for (const float value : ring.slots[slot].values) out.U32(std::bit_cast<uint32_t>(value));
-      writes.push_back({(first_slot + slot) * kSampleBytes, Seal(out.Take(), kSampleBytes)});
+      ended = Summarize(ring, *ring.start, reading);
       ring.start = reading;
       ring.lag = ring.missing = 0;
+      ring.earlier = {};
+    }
+    if (ended.has_value()) {
+      const size_t slot = static_cast<size_t>(ended->time_s / ring.interval_s) % ring.slots.size();
+      ring.slots[slot] = *ended;
+      ByteWriter out;
+      out.U64(static_cast<uint64_t>(ended->time_s));
+      for (const float value : ended->values) out.U32(std::bit_cast<uint32_t>(value));
+      writes.push_back({(first_slot + slot) * kSampleBytes, Seal(out.Take(), kSampleBytes)});
     }
     first_slot += ring.slots.size();
   }

@@ -94,9 +94,14 @@ class History {
     std::optional<Reading> start;  // of the current interval
     double lag = 0;                // the highest values in it
     double missing = 0;
+    Sample earlier;  // the part of it before this process started
   };
 
   static Sample Summarize(const Ring& ring, const Reading& start, const Reading& end);
+  // Returns the sample of `ring` that ends at `end_s`, as far as the finest ring has its parts.
+  Sample Condense(const Ring& ring, int64_t end_s) const;
+  // Takes over the interval that the previous process has left open, or returns it if it has ended.
+  std::optional<Sample> Resume(Ring* ring, int64_t now_s) const;
   static std::vector<Sample> Between(const Ring& ring, int64_t after_s, int64_t now_s);
   static TextRow ToRow(const std::string& node, const Ring& ring, const Sample& sample);
   static double SteadyFillRate(const std::vector<Sample>& samples);

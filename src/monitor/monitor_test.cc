@@ -108,6 +108,26 @@ TEST(History, ALongIntervalCountsTheTimeBeforeARestart) {
   EXPECT_EQ(week[0][kFirstSeriesCell + kStatementRate], "10");
 }
 
+TEST(History, ALongIntervalKeepsTheLoadBeforeARestart) {
+  History history("");
+  std::string file;
+  for (int64_t second = 0; second <= 450; second += 10) {
+    for (const FileWrite& write : history.Add(ReadingAt(second))) Apply(write, &file);
+  }
+  for (const int64_t restart_s : {500, 1000}) {
+    History restarted(file);
+    for (int64_t second = restart_s; second <= 1000; second += 10) {
+      Reading idle = ReadingAt(0);
+      idle.time_s += second;
+      idle.monotonic_s = static_cast<double>(second);
+      restarted.Add(idle);
+    }
+    const TextRow first = restarted.Metrics("1", kStartS + 1000, kWeekS).at(0);
+    EXPECT_EQ(first[2], "900");
+    EXPECT_NEAR(NumberIn(first[kFirstSeriesCell + kStatementRate]), 50, 0.01);
+  }
+}
+
 TEST(Recorder, SeparatesHotKeysFromTheRest) {
   Recorder recorder;
   for (int i = 0; i < 100'000; ++i) {

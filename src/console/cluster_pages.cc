@@ -51,21 +51,28 @@ void AddNodeTable(const std::vector<NodeReport>& nodes, const ClusterReport& clu
   for (const NodeReport& node : nodes) {
     const auto known = [&node](const std::string& text) { return node.answers ? text : "–"; };
     const auto count = [&](std::string_view metric) {
-      return Figure(known(fmt::format("{:.0f}", node.Get(metric))));
+      const std::optional<double> value = node.Find(metric);
+      return Figure(value.has_value() ? fmt::format("{:.0f}", *value) : "–");
+    };
+    const auto bytes = [&](std::string_view metric) {
+      const std::optional<double> value = node.Find(metric);
+      return Figure(value.has_value() ? FormatBytes(*value) : "–");
     };
     const double up_s = static_cast<double>(now_s) - node.Get("steno_process_start_time_seconds");
     rows.push_back({NodeCell(node.node),
-                    {node.State(), node.serves() ? "state good" : "state bad"},
-                    {node.address, "short"},
+                    {node.State(), !node.serves()            ? "state bad"
+                                   : node.is_decommissioning ? "state warn"
+                                                             : "state good"},
+                    {node.address.empty() ? "unknown" : node.address, "short"},
                     {known(node.version), "short"},
                     node.answers ? Cell{FormatDuration(up_s), "short"}
                                  : Cell{DescribeOutage(node, cluster), "lines"},
                     count("steno_sql_connections"),
                     count("steno_range_replicas"),
                     count("steno_ranges_led"),
-                    Figure(known(FormatBytes(node.Get("steno_process_resident_bytes")))),
+                    bytes("steno_process_resident_bytes"),
                     Figure(known(FormatBytes(node.DataBytes()))),
-                    Figure(known(FormatBytes(node.Get("steno_disk_free_bytes"))))});
+                    bytes("steno_disk_free_bytes")});
     if (has_localities) rows.back().push_back({node.locality});
   }
   page->AddTable(columns, rows);
@@ -110,6 +117,7 @@ void AddEvents(const std::vector<monitor::TextRow>& events, int64_t from_s, Page
                     {event[2], "prose"},
                     {fmt::format("{}", fmt::join(nodes, ", "))}});
   }
+  if (rows.size() < reporters.size()) NoteCut(rows.size(), page);
   page->AddTable({"Time (UTC)", "Event", "Detail", "On node"}, rows);
 }
 
@@ -177,7 +185,8 @@ Task<RangeNames> NameRanges(Visit* visit) {
   const Result ranges = co_await visit->Query(
       "SELECT range_id, key FROM pg_steno.ranges ORDER BY state = 'healthy', range_id",
       kRangesNamed);
-  CheckResult(ranges, &visit->page());
+  // Names are optional, so a cut needs no remark.
+  if (!ranges.is_cut) CheckResult(ranges, &visit->page());
   for (size_t i = 0; i < ranges.rows.size(); ++i) {
     if (ranges.Get(i, 0).empty()) names.uncovered.push_back(ranges.Get(i, 1));
     names.by_id[ranges.Get(i, 0)] = ranges.Get(i, 1);
@@ -215,6 +224,7 @@ void AddUnhealthyRanges(const health::ClusterHealth& health, RangeNames* names, 
   }
   if (rows.empty()) return;
   page->Heading(FormatSubject(total, "range") + " not healthy");
+  if (rows.size() < total) NoteCut(rows.size(), page);
   page->AddTable({"Range", "State", "First key", "Live replicas", "On nodes"}, rows);
 }
 

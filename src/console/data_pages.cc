@@ -21,31 +21,51 @@ Result WithBytes(Result result, const std::vector<size_t>& columns) {
   return result;
 }
 
-std::string TableListQuery(std::string_view condition) {
+constexpr size_t kTablesPerPage = 200;
+
+// Returns a subquery with the figures of the tables `c` that meet the condition, each with its
+// partitions. An estimate of 0 rows only means that a table has not been analyzed yet.
+std::string TablesWithFigures(std::string_view condition) {
   return fmt::format(
-      R"(SELECT c.relname, nspname, pg_get_userbyid(relowner), n_live_tup,
-           pg_table_size(c.oid::regclass), pg_indexes_size(c.oid::regclass), c.oid
-         FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-           LEFT JOIN pg_stat_user_tables s ON s.relid = c.oid
-         WHERE relkind IN ('r', 'm', 'p') AND {}
-         ORDER BY pg_total_relation_size(c.oid::regclass) DESC, 2, 1 LIMIT 200)",
+      R"((WITH RECURSIVE tree (top, part) AS (
+             SELECT c.oid, c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+             WHERE relkind IN ('r', 'm', 'p') AND {}
+             UNION ALL SELECT top, inhrelid FROM tree JOIN pg_inherits ON inhparent = part)
+           SELECT top, nullif(sum(n_live_tup) FILTER (WHERE relkind <> 'p'), 0) AS live,
+             sum(pg_table_size(part::regclass)) AS size,
+             sum(pg_indexes_size(part::regclass)) AS indexes,
+             sum(n_tup_ins) AS inserted, sum(n_tup_upd) AS updated, sum(n_tup_del) AS deleted
+           FROM tree JOIN pg_class p ON p.oid = part
+             LEFT JOIN pg_stat_user_tables s ON s.relid = part GROUP BY top) f
+         JOIN pg_class c ON c.oid = top JOIN pg_namespace n ON n.oid = relnamespace)",
       condition);
 }
 
-// `tables` is the result of a TableListQuery.
-void AddTableList(std::string_view heading, const Result& tables, Visit* visit) {
+Task<void> AddTableList(std::string heading, std::string condition, Visit* visit) {
   Page& page = visit->page();
+  uint32_t skipped = 0;
+  if (!absl::SimpleAtoi(visit->Field("skip"), &skipped)) skipped = 0;
+  const Result tables = co_await visit->Query(
+      fmt::format(
+          "SELECT c.relname, nspname, pg_get_userbyid(relowner), coalesce(live::text, '–'), "
+          "size, indexes, c.oid FROM {} ORDER BY size + indexes DESC, 2, 1 OFFSET {}",
+          TablesWithFigures(condition), skipped),
+      kTablesPerPage);
   page.Heading(heading);
-  if (!CheckResult(tables, &page)) return;
-  if (tables.rows.empty()) return page.Paragraph("There are none.");
+  if (!CheckResult(tables, &page)) co_return;
+  if (tables.rows.empty()) co_return page.Paragraph("There are none.");
+  const std::string address = "/data?database=" + EscapeUrl(visit->Database());
   std::vector<Row> rows =
       RowsOf(WithBytes(tables, {4, 5}), {"prose", "", "", "number", "number", "number"});
   for (Row& row : rows) {
-    row[0].link =
-        fmt::format("/data?database={}&table={}", EscapeUrl(visit->Database()), row.back().text);
+    row[0].link = fmt::format("{}&table={}", address, row.back().text);
     row.pop_back();
   }
   page.AddTable({"Table", "Schema", "Owner", "Rows", "Size", "Indexes"}, rows);
+  if (!tables.is_cut) co_return;
+  page.Tabs({{"Next tables", fmt::format("{}&table={}&skip={}", address,
+                                         EscapeUrl(visit->Field("table")), skipped + rows.size())}},
+            "");
 }
 
 // Adds each range's state to the result of SHOW RANGES, if the role may monitor.
@@ -78,7 +98,8 @@ Task<void> AddTableDefinition(Visit* visit, uint32_t table) {
   const Result columns = co_await visit->Query(fmt::format(
       R"(SELECT attname AS "Column", format_type(atttypid, atttypmod) AS "Type",
            CASE WHEN attnotnull THEN 'not null' END AS "Nullable",
-           pg_get_expr(adbin, adrelid) AS "Default"
+           CASE WHEN attgenerated <> '' THEN 'generated as ' ELSE '' END
+             || pg_get_expr(adbin, adrelid) AS "Default"
          FROM pg_attribute LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum
          WHERE attrelid = {} AND attnum > 0 AND NOT attisdropped ORDER BY attnum)",
       table));
@@ -104,23 +125,14 @@ Task<void> AddTableDefinition(Visit* visit, uint32_t table) {
 Task<void> ShowTable(Visit* visit, uint32_t table) {
   Page& page = visit->page();
   const Result facts = co_await visit->Query(fmt::format(
-      R"(SELECT format('%I.%I', nspname, c.relname), c.relname, relkind, n_live_tup,
-           pg_table_size(c.oid::regclass), pg_indexes_size(c.oid::regclass),
-           n_tup_ins + n_tup_upd + n_tup_del,
-           format('%s inserted, %s updated, %s deleted', n_tup_ins, n_tup_upd, n_tup_del)
-         FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-           LEFT JOIN pg_stat_user_tables s ON s.relid = c.oid
-         WHERE c.oid = {} AND relkind IN ('r', 'm', 'p'))",
-      table));
+      R"(SELECT format('%I.%I', nspname, c.relname), c.relname, relkind, live, size, indexes,
+           inserted + updated + deleted,
+           inserted || ' inserted, ' || updated || ' updated, ' || deleted || ' deleted'
+         FROM {})",
+      TablesWithFigures(fmt::format("c.oid = {}", table))));
   if (!CheckResult(facts, &page)) co_return;
   if (facts.rows.empty()) co_return page.Paragraph("The table does not exist.", "bad");
   page.set_title("Table " + facts.Get(0, 1));
-  if (facts.Get(0, 2) == "p") {
-    const Result partitions = co_await visit->Query(TableListQuery(
-        fmt::format("c.oid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = {})", table)));
-    AddTableList("Partitions", partitions, visit);
-    co_return co_await AddTableDefinition(visit, table);
-  }
   const auto number = [&facts](size_t column, std::string (*format)(double)) {
     return facts.Get(0, column).empty() ? "–" : format(monitor::NumberIn(facts.Get(0, column)));
   };
@@ -128,6 +140,12 @@ Task<void> ShowTable(Visit* visit, uint32_t table) {
               {"Size", number(4, FormatBytes), "", "of one replica"},
               {"Indexes", number(5, FormatBytes), "", "of one replica"},
               {"Rows written", number(6, FormatQuantity), "", facts.Get(0, 7)}});
+  if (facts.Get(0, 2) == "p") {
+    co_await AddTableList(
+        "Partitions",
+        fmt::format("c.oid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = {})", table),
+        visit);
+  }
   co_await AddTableDefinition(visit, table);
   co_await AddRanges(visit, "SHOW RANGES FROM TABLE " + facts.Get(0, 0));
 }
@@ -181,9 +199,9 @@ Task<void> ShowData(Visit* visit) {
   for (size_t i = 0; i < databases.rows.size(); ++i)
     links.emplace_back(databases.Get(i, 0), "/data?database=" + EscapeUrl(databases.Get(i, 0)));
   visit->page().Tabs(links, "/data?database=" + EscapeUrl(visit->Database()));
-  const Result tables =
-      co_await visit->Query(TableListQuery("nspname NOT IN ('pg_catalog', 'information_schema')"));
-  AddTableList("Largest tables", tables, visit);
+  co_await AddTableList(
+      "Largest tables",
+      "NOT relispartition AND nspname NOT IN ('pg_catalog', 'information_schema')", visit);
   if (co_await visit->MayMonitor()) co_await AddRanges(visit, "SHOW RANGES");
 }
 
@@ -220,13 +238,15 @@ Task<std::vector<Problem>> FindFailingSubscriptions(Visit* visit) {
   const Result databases = co_await DatabasesWithSubscriptions(visit);
   for (size_t i = 0; i < databases.rows.size(); ++i) {
     const std::string database = databases.Get(i, 0);
-    const Result failing = co_await visit->QueryIn(
-        database, "SELECT name, error FROM steno.subscription_status() WHERE state = 'failing'");
+    const Result failing =
+        co_await visit->QueryIn(database,
+                                "SELECT name, error, state FROM steno.subscription_status() "
+                                "WHERE state = 'failing' OR state = 'disabled' AND error <> ''");
     for (size_t row = 0; row < failing.rows.size(); ++row) {
-      problems.push_back(
-          {"subscription_failing", Severity::kWarning,
-           fmt::format("Subscription {} in database {} is failing", failing.Get(row, 0), database),
-           "Its error: " + failing.Get(row, 1), kSubscriptionsPage});
+      problems.push_back({"subscription_failing", Severity::kWarning,
+                          fmt::format("Subscription {} in database {} is {}", failing.Get(row, 0),
+                                      database, failing.Get(row, 2)),
+                          "Its error: " + failing.Get(row, 1), kSubscriptionsPage});
     }
   }
   co_return problems;

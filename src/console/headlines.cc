@@ -107,7 +107,9 @@ std::vector<Tile> ClusterHeadlines(const ClusterReport& cluster, const Timeline&
 std::vector<Tile> NodeHeadlines(const NodeReport& node, const Timeline& timeline, int64_t now_s) {
   const double up_s = static_cast<double>(now_s) - node.Get("steno_process_start_time_seconds");
   return {{.label = "State",
-           .value = node.serves() ? "Serving" : "Not serving",
+           .value = !node.serves()            ? "Not serving"
+                    : node.is_decommissioning ? "Leaving"
+                                              : "Serving",
            .note = node.serves() ? "up for " + FormatDuration(up_s) : node.not_serving,
            .kind = node.serves() ? "good" : "bad"},
           {.label = "Replicas",

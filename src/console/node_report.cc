@@ -57,7 +57,8 @@ double NodeReport::Get(std::string_view metric) const {
 
 std::string NodeReport::State() const {
   if (!answers) return "unreachable";
-  return not_serving.empty() ? "serving" : not_serving;
+  if (!not_serving.empty()) return not_serving;
+  return is_decommissioning ? "decommissioning" : "serving";
 }
 
 double NodeReport::DataBytes() const {

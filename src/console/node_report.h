@@ -37,12 +37,13 @@ struct NodeReport {
   // If it does not answer: the time since its last answer, or else since the asking node started.
   double unreachable_s = 0;
   bool was_heard = false;
+  bool is_decommissioning = false;
 
   // None if the node has not answered, or its release lacks the metric.
   std::optional<double> Find(std::string_view metric) const;
   // 0 where there is none: for thresholds, not for display.
   double Get(std::string_view metric) const;
-  // "serving", "unreachable", or why it does not serve.
+  // "serving", "unreachable", "decommissioning", or why it does not serve.
   std::string State() const;
   bool serves() const { return answers && not_serving.empty(); }
   // In files and in memory tables.

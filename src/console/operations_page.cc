@@ -13,15 +13,16 @@ std::string FormatMinute(double unix_seconds) {
   return FormatTime("%Y-%m-%d %H:%M UTC", unix_seconds);
 }
 
-void AddBackups(const std::vector<NodeReport>& nodes, Page* page) {
+void AddBackups(const ClusterReport& cluster, Page* page) {
   double last_s = 0;
   double restorable_s = 0;
-  for (const NodeReport& node : nodes) {
+  for (const NodeReport& node : cluster.nodes) {
     last_s = std::max(last_s, node.Get("steno_backup_last_success_timestamp_seconds"));
     restorable_s = std::max(restorable_s, node.Get("steno_backup_restorable_timestamp_seconds"));
   }
   page->Heading("Backups");
-  page->Paragraph("Last successful backup: " + (last_s > 0 ? FormatMinute(last_s) : "never"));
+  const char* const none = cluster.health.HasLostCatalog() ? "unknown" : "never";
+  page->Paragraph("Last successful backup: " + (last_s > 0 ? FormatMinute(last_s) : none));
   if (restorable_s > 0) {
     page->Paragraph("Newest restorable time: " + FormatTime("%Y-%m-%d %H:%M:%S UTC", restorable_s));
   }
@@ -43,8 +44,15 @@ Task<void> AddScheduledBackups(Visit* visit) {
       R"(SELECT started AS "Started", kind AS "Kind", state AS "State", node AS "Node",
            ended - started AS "Duration", pg_size_pretty(nullif(bytes, 0)) AS "Size",
            message AS "Message" FROM pg_steno.backup_runs ORDER BY started DESC)");
-  AddSection("Recent backup runs", runs, {"", "", "", "", "number", "number"},
-             "The cluster has run no backup by itself.", &visit->page());
+  Page& page = visit->page();
+  page.Heading("Recent backup runs");
+  if (!CheckResult(runs, &page)) co_return;
+  if (runs.rows.empty()) co_return page.Paragraph("The cluster has run no backup by itself.");
+  std::vector<Row> rows = RowsOf(runs, {"", "", "state", "", "number", "number"});
+  for (Row& row : rows) {
+    if (row[2].text == "failed") row[2].kind = "state bad";
+  }
+  page.AddTable(runs.columns, rows);
 }
 
 void AddCertificates(const std::vector<NodeReport>& nodes, Page* page) {
@@ -86,7 +94,7 @@ Task<void> ShowOperations(Visit* visit) {
                date_trunc('second', started) AS "Started" FROM pg_steno.jobs ORDER BY started)");
       AddSection("Running jobs", jobs, {"", "code", "number"}, "No jobs are running.", &page);
     }
-    AddBackups(cluster->nodes, &page);
+    AddBackups(*cluster, &page);
     if (visit->has_sql()) co_await AddScheduledBackups(visit);
     AddCertificates(cluster->nodes, &page);
     AddWarnings(cluster->nodes, &page);

@@ -47,6 +47,7 @@ struct StatementChoice {
   std::string filter;
   std::optional<int64_t> query_id;  // for the page of one statement
   std::optional<uint32_t> database;
+  std::optional<uint32_t> role;
 
   explicit StatementChoice(const Visit& visit)
       : transactions(visit.Field("of") == "transactions"), filter(visit.Field("filter")) {
@@ -58,6 +59,7 @@ struct StatementChoice {
     }
     if (int64_t id = 0; absl::SimpleAtoi(visit.Field("plan"), &id)) query_id = id;
     if (uint32_t id = 0; absl::SimpleAtoi(visit.Field("dbid"), &id)) database = id;
+    if (uint32_t id = 0; absl::SimpleAtoi(visit.Field("userid"), &id)) role = id;
   }
 
   // Without the filter.
@@ -65,6 +67,7 @@ struct StatementChoice {
     Links fields;
     if (query_id.has_value()) fields.emplace_back("plan", std::to_string(*query_id));
     if (database.has_value()) fields.emplace_back("dbid", std::to_string(*database));
+    if (role.has_value()) fields.emplace_back("userid", std::to_string(*role));
     fields.emplace_back("window", std::to_string(window_s));
     fields.emplace_back("of", transactions ? "transactions" : "statements");
     fields.emplace_back("order", order->field);
@@ -79,7 +82,7 @@ struct StatementChoice {
 
   bool Matches(const StatementKey& key, const StatementEntry& entry) const {
     return key.is_transaction == transactions && query_id.value_or(key.query_id) == key.query_id &&
-           database.value_or(key.database) == key.database &&
+           database.value_or(key.database) == key.database && role.value_or(key.user) == key.user &&
            absl::AsciiStrToLower(entry.text).find(absl::AsciiStrToLower(filter)) !=
                std::string::npos;
   }
@@ -193,6 +196,7 @@ Task<void> ListStatements(Visit* visit, const StatementChoice* chosen,
     StatementChoice details = *chosen;
     details.query_id = key.query_id;
     details.database = key.database;
+    details.role = key.user;
     details.filter.clear();
     rows.push_back(
         {key.is_rest() ? Cell{"All others"} : Cell{entry.text, "code", details.Address()},
@@ -209,6 +213,7 @@ Task<void> ListStatements(Visit* visit, const StatementChoice* chosen,
   Page& page = visit->page();
   page.Heading(chosen->transactions ? "Transaction blocks, by their first query" : "Statements");
   if (rows.empty()) co_return page.Paragraph("None has run in this time.");
+  if (rows.size() < ranked.size()) NoteCut(rows.size(), &page);
   page.AddTable({"Statement", "Calls", "Rows", "Errors", "Retries", "Total ms", "Mean ms", "p99 ms",
                  "Role", "Database"},
                 rows);
@@ -245,7 +250,7 @@ Task<void> AddSampledPlan(Visit* visit, std::string where) {
   if (!CheckResult(run, &page)) co_return;
   if (run.rows.empty()) {
     co_return page.Paragraph(
-        "There is no sample of this statement: it has no plan, or has not run lately.");
+        "There is no sample of this statement: it has no plan, or no recent run has succeeded.");
   }
   page.Code(run.Get(0, 0));
   Row row = {{run.Get(0, 1), "short"}};
@@ -275,6 +280,11 @@ Task<void> ShowOneStatement(Visit* visit, const StatementChoice* chosen,
   if (text.empty()) co_return page.Paragraph("This statement has not run lately.");
   page.Heading("Text");
   page.Code(text);
+  const NamesById roles = co_await ReadNames(visit, "SELECT oid, rolname FROM pg_roles");
+  const NamesById databases = co_await ReadNames(visit, "SELECT oid, datname FROM pg_database");
+  page.Paragraph(fmt::format(
+      "Run by {} in {}.", chosen->role.has_value() ? NameOrId(roles, *chosen->role) : "any role",
+      chosen->database.has_value() ? NameOrId(databases, *chosen->database) : "any database"));
   if (entries.empty()) page.Paragraph("The history has no entry for it in this time.");
   AddErrorClasses(summary->total, &page);
   if (visit->has_sql()) co_await AddSampledPlan(visit, std::move(where));

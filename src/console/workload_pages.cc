@@ -44,8 +44,17 @@ std::vector<HeatRow> BusiestRows(const Result& load) {
 }
 
 enum SessionColumn : uint8_t {
-  kSessionPid, kSessionRole, kSessionDatabase, kSessionApplication, kSessionAddress, kSessionState,
-  kSessionWait, kSessionBlockers, kSessionSeconds, kSessionQuery, kSessionKey,
+  kSessionPid,
+  kSessionRole,
+  kSessionDatabase,
+  kSessionApplication,
+  kSessionAddress,
+  kSessionState,
+  kSessionWait,
+  kSessionBlockers,
+  kSessionSeconds,
+  kSessionQuery,
+  kSessionKey,
 };
 
 // Returns the number of sessions that wait for each one, by its process id.
@@ -96,7 +105,8 @@ Task<Notice> SignalSession(Visit* visit) {
   const Result done =
       co_await visit->Query(fmt::format("SELECT pg_{}_backend({})", action, process));
   if (!done.error.empty()) co_return Notice{done.error, true};
-  if (done.Get(0, 0) != "t") co_return Notice{fmt::format("Session {} was not found.", process), true};
+  if (done.Get(0, 0) != "t")
+    co_return Notice{fmt::format("Session {} was not found.", process), true};
   co_return Notice{fmt::format("Session {} was asked to {}.", process,
                                action == "cancel" ? "cancel its statement" : "disconnect")};
 }
@@ -162,15 +172,21 @@ Task<void> ShowKeys(Visit* visit) {
                  "round(sum(writes) / 60, 1) AS \"Writes/s\" FROM pg_steno.key_load WHERE hot AND "
                  "table_name IS NOT NULL "
                  "AND time > now() - interval '1 min' GROUP BY 1, 2 HAVING sum(requests) >= 60 "
-                 "ORDER BY 3 DESC LIMIT 10"),
+                 "ORDER BY 3 DESC",
+                 /*rows_max=*/10),
              {"code", "", "number", "number"}, "No key is hot.", &page);
   AddSection(
       "Waiting for a lock now",
       co_await visit->Query(
-          "SELECT w.key AS \"Key\", w.pid AS \"Session\", a.query AS \"Waiting statement\", "
-          "w.blocked_by AS \"Held by\", b.state AS \"Its state\", b.query AS \"Its statement\" "
-          "FROM pg_steno.lock_waits w LEFT JOIN pg_stat_activity a ON a.pid = w.pid "
-          "LEFT JOIN pg_stat_activity b ON b.pid = w.blocked_by ORDER BY 1, 2 LIMIT 50"),
+          R"(SELECT coalesce(w.key, a.wait_event) AS "Key", coalesce(w.pid, a.pid) AS "Session",
+               a.query AS "Waiting statement", coalesce(w.blocked_by, a.blocker) AS "Held by",
+               b.state AS "Its state", b.query AS "Its statement"
+             FROM pg_steno.lock_waits w FULL JOIN
+               (SELECT pid, query, wait_event, (pg_blocking_pids(pid))[1] AS blocker
+                FROM pg_stat_activity) a ON a.pid = w.pid
+               LEFT JOIN pg_stat_activity b ON b.pid = coalesce(w.blocked_by, a.blocker)
+             WHERE coalesce(w.blocked_by, a.blocker) IS NOT NULL ORDER BY 1, 2)",
+          /*rows_max=*/50),
       {"code", "number", "code", "number", "", "code"}, "No session is waiting.", &page);
   AddSection(
       "Recent conflicts",
@@ -178,8 +194,8 @@ Task<void> ShowKeys(Visit* visit) {
           "SELECT key AS \"Key\", query AS \"Statement that lost\", sum(conflicts) AS \"Times\", "
           "max(reason) AS \"Reason\", max(other_session) AS \"Against\", max(time)::time AS "
           "\"Last\" "
-          "FROM pg_steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC, max(time) DESC "
-          "LIMIT 30"),
+          "FROM pg_steno.conflicts GROUP BY database, key, query ORDER BY 3 DESC, max(time) DESC",
+          /*rows_max=*/30),
       {"code", "code", "number"}, "There were no conflicts.", &page);
 }
 

@@ -42,7 +42,8 @@ Task<void> AllocateNodeId(kv::Db* db, std::string cluster_id,
 
 // Clients that verify it cannot connect. The node's own work, such as backups, goes on.
 absl::Status UnlessExpired(tls::Credentials* credentials, const Clock& clock, absl::Status health) {
-  if (credentials == nullptr || credentials->ExpiresAtS() >= clock.WallUs() / 1'000'000) return health;
+  if (credentials == nullptr || credentials->ExpiresAtS() >= clock.WallUs() / 1'000'000)
+    return health;
   return absl::UnavailableError(console::kCertificateHasExpired);
 }
 
@@ -339,7 +340,10 @@ Task<console::ClusterReport> Server::Impl::Survey() {
       node == nullptr ? kv::NodeRecords() : node->registry().records().value_or(kv::NodeRecords());
   for (console::NodeReport& report : reports) {
     const auto record = records.find(kv::NodeId(report.node));
-    if (record != records.end()) report.locality = record->second.locality;
+    if (record != records.end()) {
+      report.locality = record->second.locality;
+      report.is_decommissioning = record->second.status == kv::NodeStatus::kDecommissioning;
+    }
     const auto address = known.find(kv::NodeId(report.node));
     if (address == known.end()) continue;
     report.address = address->second.sql;
@@ -375,8 +379,12 @@ absl::Status Server::Impl::StartHttp() {
                           .page_executor = executor_.get(),
                           .is_proxy = std::move(is_proxy)},
       &threads_->probes);
-  http_server_->Handle("/health", http::HealthHandler([this] { return UnlessExpired(credentials_.get(), clock_, CheckHealth()); }));
-  http_server_->Handle("/ready", http::HealthHandler([this] { return UnlessExpired(credentials_.get(), clock_, CheckReady()); }));
+  http_server_->Handle("/health", http::HealthHandler([this] {
+                         return UnlessExpired(credentials_.get(), clock_, CheckHealth());
+                       }));
+  http_server_->Handle("/ready", http::HealthHandler([this] {
+                         return UnlessExpired(credentials_.get(), clock_, CheckReady());
+                       }));
   http_server_->Handle("/livez", http::HealthHandler([] { return absl::OkStatus(); }));
   http_server_->Handle("/metrics", http::MetricsHandler(&metrics_));
   console_ = std::make_unique<console::Console>(console::ConsoleOptions{

@@ -442,7 +442,10 @@ double Server::Impl::ClockOffsetSeconds() {
   absl::MutexLock lock(&mu_);
   if (node_ == nullptr) return 0;
   int64_t most_us = 0;
+  const std::map<kv::NodeId, bool> members = LivenessOfMembers(node_.get());
   for (const auto& [peer, sample] : node_->clock_monitor().Samples()) {
+    // The last sample of a peer that is gone would stay for ever.
+    if (!members.contains(peer) || !members.at(peer)) continue;
     most_us = std::max(most_us, std::abs(sample.offset_us));
   }
   return static_cast<double>(most_us) / 1e6;

@@ -239,6 +239,36 @@ class Console(unittest.TestCase):
             c.wait_until(lambda: 'without_quorum",severity="critical"} 1' in browser.ask("/metrics")[1], 60,
                          "the metric of problems needs no quorum", 1)
 
+    def test_figures_are_whole_or_unknown(self) -> None:
+        with c.Cluster(nodes=1) as cluster:
+            cluster.start()
+            cluster.sql("""CREATE TABLE parted (id int PRIMARY KEY) PARTITION BY LIST (id);
+                CREATE TABLE rest PARTITION OF parted DEFAULT; CREATE ROLE ann;
+                CREATE TABLE fresh (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED)""")
+            cluster.sql("".join(f"CREATE TABLE p{n} PARTITION OF parted FOR VALUES IN ({n});" for n in range(200)))
+            cluster.sql("INSERT INTO parted SELECT generate_series(1000, 1449); ANALYZE rest")
+            browser = Browser(cluster.nodes[0])
+            browser.log_in("root")
+            self.assertNotIn(">p7<", browser.ask("/data")[1])
+            parted = browser.follow("/data", "parted")
+            for text in "<b>450</b>", "<h2>Ranges</h2>", "ends after 200 rows":
+                self.assertIn(text, parted)
+            more = html.unescape(re.search('href="([^"]+)">Next tables', parted)[1])
+            self.assertEqual(1, len(re.findall(r">(?:p\d+|rest)</a>", browser.ask(more)[1])))
+            fresh = browser.follow("/data", "fresh")
+            self.assertIn("<h2>Rows</h2><p><b>–</b>", fresh)
+            self.assertIn("generated as ", fresh)
+            for role in "ann", "root":
+                cluster.sql(f"SET ROLE {role}; SELECT 1 AS shared")
+            page = browser.follow("/statements?filter=shared", "SELECT $1 AS shared")
+            self.assertRegex(page, r"(?s)Calls</h2><p><b>1</b>.*Run by (ann|root) in defaultdb")
+            with c.Client(cluster.nodes[0]) as holder, c.Client(cluster.nodes[0]) as waiter:
+                holder.run("SELECT pg_advisory_lock(7)")
+                waiter.process.stdin.write("SELECT pg_advisory_lock(7);\n")
+                waiter.process.stdin.flush()
+                c.wait_until(lambda: "Waiting statement" in browser.ask("/keys")[1], 30, "the wait is listed")
+                holder.run("SELECT pg_advisory_unlock(7)")
+
     def test_a_failing_subscription_is_named(self) -> None:
         with c.Cluster(nodes=1) as cluster:
             cluster.start()

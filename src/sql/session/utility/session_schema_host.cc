@@ -51,7 +51,9 @@ void SessionSchemaHost::ReportBuild(const IndexBuild& build) {
   Progress& progress = *progress_->operator->();
   progress.Set(ProgressInfo::kIndexCommand, build.concurrently ? 2 : 1);
   progress.Set(ProgressInfo::kIndexOid, build.index);
-  progress.Set(ProgressInfo::kIndexTuplesTotal, std::max(build.rows_total, build.rows_done));
+  // The total is an estimate. Once it has proved too low, it is unknown, which 0 stands for.
+  progress.Set(ProgressInfo::kIndexTuplesTotal,
+               build.rows_done <= build.rows_total ? build.rows_total : 0);
   progress.Set(ProgressInfo::kIndexTuplesDone, build.rows_done);
 }
 

@@ -57,14 +57,29 @@ bool IsKnown(std::string_view path) {
          FindRoute(path) != nullptr;
 }
 
-// With __Host- a browser keeps it for this host alone, but only where it is sent encrypted.
-std::string_view CookieName(bool encrypted) {
-  return encrypted ? "__Host-steno" : "steno";
+// Returns `address` if it is one of a page, and otherwise the overview's. Others can choose it.
+std::string OwnAddress(std::string_view address) {
+  const size_t mark = std::min(address.find('?'), address.size());
+  std::string own(address.substr(0, mark));
+  if (FindRoute(own) == nullptr) return "/";
+  for (const auto& [name, value] :
+       ParseFields(address.substr(std::min(mark + 1, address.size())))) {
+    own +=
+        fmt::format("{}{}={}", own.size() == mark ? '?' : '&', EscapeUrl(name), EscapeUrl(value));
+  }
+  return own;
 }
 
-std::string CookieWith(std::string_view value, bool encrypted, int64_t age_s) {
-  return fmt::format("{}={}; Path=/; Max-Age={}; HttpOnly; SameSite=Strict{}",
-                     CookieName(encrypted), value, age_s, encrypted ? "; Secure" : "");
+// With __Host- a browser keeps it for this host alone, but only where it is sent encrypted. Cookies
+// ignore ports, so the name tells the nodes of one host apart.
+std::string CookieName(const http::Request& request) {
+  const std::string port = request.host.substr(request.host.find_last_not_of("0123456789") + 1);
+  return (request.encrypted ? "__Host-steno" : "steno") + port;
+}
+
+std::string CookieWith(std::string_view value, const http::Request& request, int64_t age_s) {
+  return fmt::format("{}={}; Path=/; Max-Age={}; HttpOnly; SameSite=Strict{}", CookieName(request),
+                     value, age_s, request.encrypted ? "; Secure" : "");
 }
 
 http::Response Redirect(std::string to) {
@@ -151,8 +166,7 @@ Console::~Console() = default;
 
 Task<http::Response> Console::Answer(http::Request request) {
   http::Response response;
-  const bool encrypted = request.encrypted;
-  std::string id = CookieOf(request.cookie, CookieName(encrypted));
+  std::string id = CookieOf(request.cookie, CookieName(request));
   std::optional<Login> login = co_await FindLogin(id, request.peer);
   const bool foreign = request.posts && !IsOwnOrigin(request);
   if (!options_.is_own_host(HostOf(request.host))) {
@@ -167,18 +181,19 @@ Task<http::Response> Console::Answer(http::Request request) {
   } else if (request.path == "/login" && request.posts) {
     response = co_await LogIn(std::move(request));
   } else if (request.path == "/login") {
-    response = LoginPage("");
+    response = LoginPage("", FieldOf(request.query, "next"));
   } else if (request.path == kBundlePath) {
     response = Refuse(403, "only root may download the debug bundle");
     if (co_await MayDownloadBundle(&request, &login)) response = co_await Bundle();
   } else if (!login.has_value()) {
-    response = Redirect("/login");
+    const std::string next = OwnAddress(request.path + "?" + request.query);
+    response = Redirect(next == "/" ? "/login" : "/login?next=" + EscapeUrl(next));
   } else if (request.posts && !auth::SameSecret(FieldOf(request.body, "token"), login->token)) {
     response = Refuse(403, "invalid form token: reload the page and try again");
   } else if (request.path == "/logout" && request.posts) {
     logins_.End(id);
     response = Redirect("/login");
-    response.headers.emplace_back("Set-Cookie", CookieWith("", encrypted, 0));
+    response.headers.emplace_back("Set-Cookie", CookieWith("", request, 0));
   } else {
     response = co_await Show(std::move(request), *std::move(login));
   }
@@ -217,13 +232,13 @@ Task<http::Response> Console::Bundle() {
   co_return response;
 }
 
-http::Response Console::LoginPage(const std::string& complaint) const {
+http::Response Console::LoginPage(const std::string& complaint, const std::string& next) const {
   Page page("Log in", "");
   if (!complaint.empty()) page.Paragraph(complaint, "bad");
   if (options_.insecure) {
     page.Paragraph("This node runs with --insecure, so no password is required.");
   }
-  page.LoginForm(!options_.insecure);
+  page.LoginForm(!options_.insecure, next);
   return {.status = complaint.empty() ? 200 : 403,
           .content_type = "text/html; charset=utf-8",
           .body = page.Finish({}, "", "")};
@@ -258,7 +273,8 @@ Task<sql::SqlResult<sql::LoginSecret>> Console::FindRoleSoon(std::string user) {
   std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(user);
   if (secret.has_value()) co_return *std::move(secret);
   // On a node without a replica of the catalog, a quorum that is only slow must not lock root out.
-  if (user == auth::kAdministrator) co_return co_await options_.sessions->FindSecret(std::move(user));
+  if (user == auth::kAdministrator)
+    co_return co_await options_.sessions->FindSecret(std::move(user));
   co_return sql::errors::Make(sql::sqlstate::kCannotConnectNow,
                               "the login rules need the role's memberships, which cannot be read");
 }
@@ -399,7 +415,8 @@ Task<http::Response> Console::LogIn(http::Request request) {
                       adds_reason ? error.message + ": " + why : error.message);
     }
     const bool is_wrong = error.sqlstate == sql::sqlstate::kInvalidPassword;
-    co_return LoginPage(is_wrong ? "Wrong role name or password." : error.message);
+    co_return LoginPage(is_wrong ? "Wrong role name or password." : error.message,
+                        FieldOf(request.body, "next"));
   }
   LogConsoleLogin(login.user, request.peer, /*is_refused=*/false, decision.identity);
   if (!login.verifier.empty()) {
@@ -410,10 +427,9 @@ Task<http::Response> Console::LogIn(http::Request request) {
     }
   }
   const std::string id = logins_.Begin(std::move(login), options_.clock->MonotonicNs());
-  http::Response response = Redirect("/");
+  http::Response response = Redirect(OwnAddress(FieldOf(request.body, "next")));
   constexpr int64_t kHourS = 3600;
-  response.headers.emplace_back("Set-Cookie",
-                                CookieWith(id, request.encrypted, Logins::kHours * kHourS));
+  response.headers.emplace_back("Set-Cookie", CookieWith(id, request, Logins::kHours * kHourS));
   co_return response;
 }
 

@@ -79,7 +79,7 @@ class Console {
   // nullopt: nobody can tell soon. For root, the node's own store answers then.
   Task<std::optional<sql::LoginSecret>> FindSecretSoon(std::string user) ABSL_LOCKS_EXCLUDED(mu_);
   Task<sql::SqlResult<sql::LoginSecret>> FindRoleSoon(std::string user);
-  http::Response LoginPage(const std::string& complaint) const;
+  http::Response LoginPage(const std::string& complaint, const std::string& next) const;
   Task<http::Response> Show(http::Request request, Login login);
   Task<http::Response> Bundle();
   bool MayLogRefusal() { return refusal_lines_.Admits(options_.clock->MonotonicNs()); }

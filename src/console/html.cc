@@ -240,7 +240,7 @@ void Page::AutoRefresh(std::string_view path, std::string_view query) {
                               Escape(address), refreshes_ ? "Pause updates" : "Resume updates");
 }
 
-void Page::LoginForm(bool needs_password) {
+void Page::LoginForm(bool needs_password, std::string_view next) {
   OpenCard();
   body_ +=
       "<form class=\"login\" method=\"post\" action=\"/login\">\n"
@@ -250,6 +250,7 @@ void Page::LoginForm(bool needs_password) {
         "<label>Password <input name=\"password\" type=\"password\" "
         "autocomplete=\"current-password\" required></label>\n";
   }
+  body_ += fmt::format(R"(<input type="hidden" name="next" value="{}">)", Escape(next));
   body_ += "<button>Log in</button>\n</form>\n";
 }
 

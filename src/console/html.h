@@ -85,7 +85,8 @@ class Page {
   // Makes the browser reload the page every ten seconds, unless `query` has refresh=off, and adds
   // the link that switches this.
   void AutoRefresh(std::string_view path, std::string_view query);
-  void LoginForm(bool needs_password);
+  // `next`: the address that follows the login.
+  void LoginForm(bool needs_password, std::string_view next);
 
   // `user`: empty where nobody is logged in.
   std::string Finish(std::span<const MenuItem> menu, std::string_view current,

@@ -77,6 +77,9 @@ class Console(unittest.TestCase):
             browser = Browser(cluster.nodes[0])
             self.assertEqual((303, "/login"), (browser.ask("/")[0], browser.headers["location"]))
             self.assertEqual(403, browser.log_in("nobody"))
+            for asked, given in ("/nodes?node=1", "/nodes?node=1"), ("//elsewhere.example/", "/"):
+                browser.ask("/login", {"user": "root", "next": asked})
+                self.assertEqual(given, browser.headers["location"])
             self.assertEqual(303, browser.log_in("root"))
             with c.Client(cluster.nodes[1]) as client:
                 client.run(f'SET application_name = "{EVIL}"')
@@ -198,8 +201,8 @@ class Console(unittest.TestCase):
             self.assertEqual("ann", owners)
             self.assertRegex(shows("/", "Replication slot orders_feed is stalled"), r"lost in \d+ [shm]")
             shows("/slots", ">stalled<")
-            c.wait_until(lambda: 'kind="slot_stalled",severity="warning"} 1' in browser.ask("/metrics")[1], 90,
-                         "the metric has a problem that only SQL finds", 1)
+            c.wait_until(lambda: 'kind="slot_stalled",severity="warning"} 1' in browser.ask("/metrics")[1],
+                         90, "the metric has a problem that only SQL finds", 1)
             # The history outlives a crash.
             number = third.number()
             history = f"SELECT min(time) FROM steno.metrics WHERE node = {number} AND interval_s = 10"
@@ -245,7 +248,8 @@ class Console(unittest.TestCase):
             cluster.sql("""CREATE TABLE parted (id int PRIMARY KEY) PARTITION BY LIST (id);
                 CREATE TABLE rest PARTITION OF parted DEFAULT; CREATE ROLE ann;
                 CREATE TABLE fresh (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED)""")
-            cluster.sql("".join(f"CREATE TABLE p{n} PARTITION OF parted FOR VALUES IN ({n});" for n in range(200)))
+            cluster.sql("".join(f"CREATE TABLE p{n} PARTITION OF parted FOR VALUES IN ({n});"
+                                for n in range(200)))
             cluster.sql("INSERT INTO parted SELECT generate_series(1000, 1449); ANALYZE rest")
             browser = Browser(cluster.nodes[0])
             browser.log_in("root")
@@ -318,8 +322,10 @@ class Console(unittest.TestCase):
             survivor, *others = cluster.nodes
             others[0].sql("ALTER ROLE root PASSWORD 'old'")
             others[0].sql("ALTER ROLE root PASSWORD 'new'")
-            applied = "SELECT max(replication_lag) FROM steno.metrics WHERE time > '%s'" % survivor.sql("SELECT now()")
-            c.wait_until(lambda: survivor.sql(applied) == "0", 60, "all have applied it")
+            now = survivor.sql("SELECT now()")
+            applied = f"""SELECT max(replication_lag) FROM steno.metrics
+                WHERE node = {survivor.number()} AND time > '{now}'"""
+            c.wait_until(lambda: survivor.sql(applied) == "0", 60, "it has applied that")
             for node in others:
                 node.kill()
             # After a restart, nothing that the node has remembered helps.
@@ -353,7 +359,7 @@ class Console(unittest.TestCase):
             self.assertEqual(403, browser.log_in("root", "wrong"))
             self.assertEqual(303, browser.log_in("root", "open sesame"))
             cookie = browser.headers["set-cookie"]
-            for word in ("__Host-steno=", "Secure", "HttpOnly", "SameSite=Strict"):
+            for word in (f"__Host-steno{node.http_port}=", "Secure", "HttpOnly", "SameSite=Strict"):
                 self.assertIn(word, cookie)
             self.assertEqual(200, browser.ask("/operations")[0])
             self.assertNotIn("--insecure:", browser.ask("/")[1])
@@ -384,7 +390,8 @@ class Console(unittest.TestCase):
                     node.sql("ALTER ROLE ann VALID UNTIL 'infinity'")
                     self.assertEqual((303, 200), (ann.log_in("ann", "one"), ann.ask("/data")[0]))
                     node.sql(change)
-                    self.assertEqual((303, "/login"), (ann.ask("/data")[0], ann.headers["location"]))
+                    self.assertEqual((303, "/login?next=%2Fdata"),
+                                     (ann.ask("/data")[0], ann.headers["location"]))
             self.assertEqual(200, browser.ask("/")[0])
             node.sql("CREATE DATABASE shop OWNER ann")
             node.sql("REVOKE CONNECT ON DATABASE defaultdb, postgres FROM PUBLIC")

@@ -87,6 +87,8 @@ struct ColumnDescriptor {
   // Stored rows may have been computed, indexed or partitioned by the regular expressions of
   // release 0.5, and today's may give other values (upgrade/pattern_users.h).
   bool has_old_patterns = false;
+  // What a stored row without the column has in it (rows/missing_value.h); empty: NULL.
+  std::string missing_value = {};
 
   // What an index is about that no column holds: an expression, or whether a partial index has the
   // row. Rows are written without it; who writes indexes computes it.

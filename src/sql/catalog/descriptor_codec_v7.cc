@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/catalog/rows/missing_value.h"
 #include "sql/types/range/own_ranges.h"
 
 namespace steno::sql {
@@ -90,12 +91,16 @@ void WriteTableAdditions(RecordWriter& w, const TableDescriptor& table) {
   WritePartitioning(w, table);
   WriteReplication(w, table);
   const auto is_named = [](const ColumnDescriptor& c) { return !c.not_null_name.empty(); };
-  const bool has_tablespace = table.tablespace != kv::kDefaultTablespace;
+  const auto has_value = [](const ColumnDescriptor& c) { return !c.missing_value.empty(); };
+  const bool has_missing = std::ranges::any_of(table.columns, has_value);
+  const bool has_tablespace = has_missing || table.tablespace != kv::kDefaultTablespace;
   if (!has_tablespace && table.of_type == 0 && std::ranges::none_of(table.columns, is_named))
     return;
   w.Varint(table.of_type);
   for (const ColumnDescriptor& column : table.columns) w.String(column.not_null_name);
   if (has_tablespace) w.Varint(table.tablespace);
+  if (!has_missing) return;
+  for (const ColumnDescriptor& column : table.columns) w.String(column.missing_value);
 }
 
 void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
@@ -105,6 +110,11 @@ void ReadTableAdditions(RecordReader& r, TableDescriptor* table) {
   table->of_type = r.Id();
   for (ColumnDescriptor& column : table->columns) column.not_null_name = r.String();
   if (!r.AtEnd()) table->tablespace = r.Id();
+  if (r.AtEnd()) return;
+  for (ColumnDescriptor& column : table->columns) {
+    column.missing_value = r.String();
+    r.Require(DecodeMissingValue(column.missing_value).has_value());
+  }
 }
 
 void WriteOptions(RecordWriter& w,

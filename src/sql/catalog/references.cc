@@ -47,8 +47,8 @@ ReferenceOwner OwnerOfExpression(const TableDescriptor& table, const ColumnDescr
 void VisitColumn(const TableDescriptor& table, ColumnDescriptor* column,
                  ReferenceVisitor* visitor) {
   auto& [id, name, type, not_null, hidden, default_expr, computed, is_virtual, state, identity,
-         identity_sequence, domain, collation, collation_version, not_null_name, has_old_patterns] =
-      *column;
+         identity_sequence, domain, collation, collation_version, not_null_name, has_old_patterns,
+         missing_value] = *column;
   const ReferenceOwner of_expression = OwnerOfExpression(table, *column);
   const ReferenceOwner of_column = PartOwner(DependencyKind::kColumnType, id);
   // An index depends on a range type through what its expression names.

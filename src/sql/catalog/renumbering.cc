@@ -5,6 +5,7 @@
 
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/event_triggers.h"
+#include "sql/catalog/rows/missing_value.h"
 #include "sql/types/range/own_ranges.h"
 #include "sql/types/values.h"
 
@@ -49,6 +50,9 @@ Relation Renumbering::Of(const Relation& relation) {
   if (AsTable(copy) == nullptr) return copy;
   auto table = std::make_shared<TableDescriptor>(*AsTable(copy));
   table->streamed = table->logs_in_tablespace = false;
+  for (ColumnDescriptor& column : table->columns) {
+    column.missing_value = EncodeMissingValue(Of(DecodeMissingValue(column.missing_value).value()));
+  }
   return TablePtr(std::move(table));
 }
 

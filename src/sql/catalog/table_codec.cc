@@ -10,6 +10,7 @@
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/rows/entry_encoder.h"
 #include "sql/catalog/rows/inverted_index.h"
+#include "sql/catalog/rows/missing_value.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/expr/pretty_text.h"
 #include "sql/expr/stored_relations.h"
@@ -156,6 +157,11 @@ RowReader::RowReader(const TableDescriptor* table, const IndexDescriptor* index,
       return part.column_id == id && !KeyMayLose(part.type);
     });
     if (!in_key) {
+      const auto ordinal = static_cast<size_t>(wanted_ordinals[static_cast<size_t>(target)]);
+      const std::string& missing = table->columns[ordinal].missing_value;
+      // Other indexes are filled after their columns are added, so their entries lack none.
+      if (index->primary && !missing.empty())
+        missing_values_.emplace_back(value_ids_.size(), DecodeMissingValue(missing).value());
       value_ids_.push_back(id);
       value_targets_.push_back(static_cast<uint32_t>(target));
     }
@@ -187,6 +193,12 @@ bool RowReader::DecodeKeyPart(const KeyPart& part, std::string_view* key, Datum*
   return true;
 }
 
+inline bool RowReader::DecodeValue(std::string_view value, std::span<Datum* const> value_columns,
+                                   size_t row) const {
+  for (const auto& [place, missing] : missing_values_) value_columns[place][row] = missing;
+  return DecodeValueColumns(value, value_ids_, value_columns, row);
+}
+
 bool RowReader::Decode(std::string_view key, std::string_view value,
                        std::span<Datum* const> columns, std::span<Datum* const> value_columns,
                        size_t row) const {
@@ -205,7 +217,7 @@ bool RowReader::Decode(std::string_view key, std::string_view value,
   if (primary_parts_read_ > 0 && !key.empty() && !decode(primary_parts_, primary_parts_read_)) {
     return false;
   }
-  return value_ids_.empty() || DecodeValueColumns(value, value_ids_, value_columns, row);
+  return value_ids_.empty() || DecodeValue(value, value_columns, row);
 }
 
 bool RowReader::Decode(std::string_view key, std::string_view value, Row* row) const {
@@ -233,7 +245,7 @@ bool RowReader::DecodeEach(const kv::ScanReply& entries, size_t rows, EntryOf en
     // The value has all of it.
     for (size_t i = 0; i < rows; ++i) {
       const std::string_view value = entries.value(entry_of(i));
-      if (!DecodeValueColumns(value, value_ids_, value_columns, i)) return false;
+      if (!DecodeValue(value, value_columns, i)) return false;
     }
     return true;
   }

@@ -18,6 +18,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "kv/api/access.h"
@@ -70,8 +71,8 @@ class RowReader {
   bool covers() const { return covers_; }
   // The columns of a value that its results depend on, for kv::GetOptions.
   kv::ColumnMask ColumnsRead() const;
-  // Decodes an entry of the index; `row` gets one value a wanted ordinal; columns that the entry
-  // lacks are NULL. False: damaged.
+  // Decodes an entry of the index; `row` gets one value a wanted ordinal; a column that the entry
+  // lacks is NULL, or in the primary index has its missing value. False: damaged.
   bool Decode(std::string_view key, std::string_view value, Row* row) const;
   // So many entries from `begin` on, into a batch that has a column for each position. Those with a
   // wanted ordinal have to be empty; who calls states the number of rows.
@@ -97,6 +98,7 @@ class RowReader {
   // those of value_targets_. REQUIRES: they are NULL.
   bool Decode(std::string_view key, std::string_view value, std::span<Datum* const> columns,
               std::span<Datum* const> value_columns, size_t row) const;
+  bool DecodeValue(std::string_view value, std::span<Datum* const> value_columns, size_t row) const;
 
   const TableDescriptor* table_;
   const IndexDescriptor* index_;
@@ -108,7 +110,8 @@ class RowReader {
   size_t primary_parts_read_ = 0;
   std::vector<uint32_t> value_ids_;  // ascending; those that the key is sure to hold are left out
   std::vector<uint32_t> value_targets_;
-  std::vector<size_t> positions_;  // with a wanted ordinal
+  std::vector<std::pair<size_t, Datum>> missing_values_;  // by their places in value_ids_
+  std::vector<size_t> positions_;                         // with a wanted ordinal
   size_t width_;
   bool covers_ = true;
 };

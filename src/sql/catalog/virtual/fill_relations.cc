@@ -296,6 +296,7 @@ void EmitAttribute(const VirtualContext& context, RowMaker& row, DescriptorId re
       .Char("attstorage", info == nullptr ? 'x' : info->storage)
       .Bool("attnotnull", column.not_null && !in_index)
       .Bool("atthasdef", !column.default_expr.empty() && !in_index)
+      .Bool("atthasmissing", !column.missing_value.empty() && !in_index)
       .Set("attidentity", Datum::String(std::string_view(&column.identity, identity ? 1 : 0)))
       .Bool("attislocal", !inherited)
       .Int("attinhcount", inherited ? 1 : 0)

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/catalog/rows/missing_value.h"
+
 namespace steno::sql {
 namespace {
 
@@ -9,9 +11,22 @@ namespace {
 // have only their id.
 constexpr uint32_t kTablespaceFollows = UINT32_MAX;
 
-bool DecodeTableKeyId(ByteReader* in, TableDescriptor* table) {
+// Before either, it announces that each column has its missing value. That needs cluster format 9,
+// as those values do.
+constexpr uint32_t kWithMissingValues = UINT32_MAX - 1;
+
+bool DecodeLayoutHead(ByteReader* in, TableDescriptor* table, bool* has_missing) {
   if (!in->U32(&table->id)) return false;
+  *has_missing = table->id == kWithMissingValues;
+  if (*has_missing && !in->U32(&table->id)) return false;
   return table->id != kTablespaceFollows || (in->U32(&table->tablespace) && in->U32(&table->id));
+}
+
+bool ReadMissingValue(ByteReader* in, ColumnDescriptor* column) {
+  std::string_view bytes;
+  if (!in->String(&bytes)) return false;
+  column->missing_value = bytes;
+  return DecodeMissingValue(bytes).has_value();
 }
 
 }  // namespace
@@ -30,14 +45,18 @@ bool DecodeFlag(ByteReader* in, bool* flag) {
 }
 
 void EncodeLayout(const TableDescriptor& table, const IndexDescriptor& read, ByteWriter* out) {
+  const bool has_missing = std::ranges::any_of(
+      table.columns, [](const ColumnDescriptor& column) { return !column.missing_value.empty(); });
+  if (has_missing) out->U32(kWithMissingValues);
   if (table.tablespace != kv::kDefaultTablespace) {
     out->U32(kTablespaceFollows);
     out->U32(table.tablespace);
   }
   out->U32(table.id);
-  EncodeList(table.columns, out, [out](const ColumnDescriptor& column) {
+  EncodeList(table.columns, out, [out, has_missing](const ColumnDescriptor& column) {
     out->U32(column.id);
     EncodeType(column.type, out);
+    if (has_missing) out->String(column.missing_value);
   });
   std::vector<const IndexDescriptor*> indexes = {&table.primary()};
   if (!read.primary) indexes.push_back(&read);
@@ -52,8 +71,9 @@ void EncodeLayout(const TableDescriptor& table, const IndexDescriptor& read, Byt
 
 std::shared_ptr<TableDescriptor> DecodeLayout(ByteReader* in) {
   auto table = std::make_shared<TableDescriptor>();
-  const auto column = [in](ColumnDescriptor* c) {
-    return in->U32(&c->id) && DecodeType(in, &c->type);
+  bool has_missing = false;
+  const auto column = [&](ColumnDescriptor* c) {
+    return in->U32(&c->id) && DecodeType(in, &c->type) && (!has_missing || ReadMissingValue(in, c));
   };
   const auto part = [&](IndexColumn* c) {
     return in->U32(&c->column_id) && DecodeFlag(in, &c->descending) &&
@@ -62,8 +82,9 @@ std::shared_ptr<TableDescriptor> DecodeLayout(ByteReader* in) {
   const auto index = [&](IndexDescriptor* i) {
     return in->U32(&i->id) && DecodeList(in, &i->columns, part);
   };
-  if (!DecodeTableKeyId(in, table.get()) || !DecodeList(in, &table->columns, column) ||
-      !DecodeList(in, &table->indexes, index) || table->indexes.empty()) {
+  if (!DecodeLayoutHead(in, table.get(), &has_missing) ||
+      !DecodeList(in, &table->columns, column) || !DecodeList(in, &table->indexes, index) ||
+      table->indexes.empty()) {
     return nullptr;
   }
   table->indexes[0].primary = true;

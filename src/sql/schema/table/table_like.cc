@@ -142,6 +142,7 @@ SqlStatus CopyColumns(const Pattern& pattern, TableDescriptor* table) {
     const bool has_default = from.computed ? column.computed : pattern.Includes("defaults");
     if (!has_default) column.default_expr.clear();
     column.has_old_patterns = false;
+    column.missing_value.clear();
     table->columns.push_back(std::move(column));
   }
   return {};

@@ -8,7 +8,7 @@ from ddl_history_lib.runner import Oracle
 from harness import logic_servers
 from harness.prerequisites import requires
 
-SAMPLE = [(2, "B"), (1, "A"), (1, "C")]  # seeds and roots
+SAMPLE = [(2, "B"), (1, "A"), (1, "C"), (1, "F")]  # seeds and roots
 
 
 @requires(logic_servers.PG_18_BIN, "PostgreSQL 18")

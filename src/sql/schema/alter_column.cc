@@ -1,20 +1,14 @@
 // ALTER TABLE ADD COLUMN and DROP COLUMN, and defaults.
-//
-// A row that was written before the column has no value for it, which reads as NULL; so a column
-// without a default costs nothing. One with a default rewrites the table.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "base/scoped_value.h"
 #include "sql/binder/expr/domain.h"
-#include "sql/binder/expr/object_names.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/catalog/virtual/virtual_table.h"
-#include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/foreign_key.h"
@@ -123,43 +117,18 @@ SqlStatus CheckExclusionsBeside(const TableDescriptor& table, uint32_t column_id
   return OthersDepend(what, std::move(detail));
 }
 
-// Gives the rows that are there a value of the last column of the table.
-Task<SqlStatus> FillAddedColumn(const TableDescriptor* before, TableDescriptor* table,
-                                SchemaContext* context) {
-  const ColumnDescriptor column = table->columns.back();
-  ExprPtr value;
-  std::function<SqlStatus()> read = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(value, column.computed ? ComputationOf(column, *table, context->view)
-                                            : DefaultOf(WithDomainDefault(column, context->view),
-                                                        context->view));
-    return {};
-  };
-  SqlStatus bound = co_await BindNames(std::move(read), context);
-  CO_RETURN_IF_ERROR(bound);
-  std::function<SqlStatus(Row*)> map = [&](Row* row) -> SqlStatus {
-    row->emplace_back();
-    ASSIGN_OR_RETURN(row->back(), EvaluateOn(*value, *row, *context->eval));
-    if (column.not_null && row->back().is_null()) return ContainsNulls(*table, column);
-    return {};
-  };
-  Task<SqlStatus> rewrite =
-      RewriteTable(before, table, std::move(map), context, CallsRoutines(*value));
-  co_return co_await WithCurrentNames(ExprList(1, value), std::move(rewrite), context);
-}
-
-// Gives the existing rows their value of the last column, and checks it.
-Task<SqlStatus> InitializeColumn(const TableDescriptor* before, TableDescriptor* table,
-                                 SchemaContext* context) {
+// The existing rows get the default that the last column has now, whatever later actions set.
+Task<SqlStatus> InitializeColumn(TableDescriptor* table, SchemaContext* context) {
   const ColumnDescriptor column = WithDomainDefault(table->columns.back(), context->view);
-  SqlStatus done;
-  if (!column.default_expr.empty() || column.identity != 0) {
-    done = co_await FillAddedColumn(before, table, context);
-  } else if (column.not_null) {
-    done = co_await CheckNoNulls(table, static_cast<int>(table->columns.size()) - 1, context);
+  if (!column.computed && (!column.default_expr.empty() || column.identity != 0)) {
+    std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+      ASSIGN_OR_RETURN(OpenTable(*table, context).values[column.id],
+                       DefaultOf(column, context->view));
+      return {};
+    };
+    CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
   }
-  CO_RETURN_IF_ERROR(done);
-  CO_RETURN_IF_ERROR(co_await AddToWholeRows(table, context));
-  co_return co_await CheckDomainOf(table, table->columns.back().id, context);
+  co_return co_await AddToWholeRows(table, context);
 }
 
 // Drops the triggers that name the column in UPDATE OF or WHEN; 2BP01 without CASCADE.
@@ -198,7 +167,6 @@ Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
   if (table->columns.size() >= static_cast<size_t>(kColumnsMax)) {
     co_return errors::Make("54011", "tables can have at most 1600 columns");
   }
-  const TableDescriptor before = *table;
   ColumnDescriptor column;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
     ASSIGN_OR_RETURN(column, ColumnOf(definition, table->next_column_id, table->name, *context));
@@ -218,31 +186,7 @@ Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
   if (!generated.has_value()) co_return std::move(generated).error().At(0);
   SqlStatus numbered = co_await AddOwnSequence(&definition, table, context);
   CO_RETURN_IF_ERROR(numbered);
-  SqlStatus initialized = co_await InitializeColumn(&before, table, context);
-  CO_RETURN_IF_ERROR(initialized);
-  for (const ast::Constraint& constraint : definition.constraints) {
-    switch (constraint.type) {
-      case ast::Constraint::Type::kPrimaryKey:
-      case ast::Constraint::Type::kUnique: {
-        SqlStatus added = co_await AddKeyConstraint(&constraint, {definition.name}, table, context);
-        CO_RETURN_IF_ERROR(added);
-        break;
-      }
-      case ast::Constraint::Type::kForeignKey: {
-        SqlStatus added =
-            co_await AddForeignKeyConstraint(&constraint, {definition.name}, table, context);
-        CO_RETURN_IF_ERROR(added);
-        break;
-      }
-      case ast::Constraint::Type::kCheck: {
-        SqlStatus added = co_await AddCheckConstraint(&constraint, table, context);
-        CO_RETURN_IF_ERROR(added);
-        break;
-      }
-      default:
-        break;
-    }
-  }
+  CO_RETURN_IF_ERROR(co_await InitializeColumn(table, context));
   co_return NameNotNull(definition, table, *context);
 }
 
@@ -252,10 +196,9 @@ Task<SqlStatus> AddInheritedColumn(ColumnDescriptor column, TableDescriptor* tab
     co_return errors::Make(sqlstate::kInvalidTableDefinition,
                            "cannot recursively add identity column to table that has child tables");
   }
-  const TableDescriptor before = *table;
   column.id = table->next_column_id++;
   table->columns.push_back(std::move(column));
-  co_return co_await InitializeColumn(&before, table, context);
+  co_return co_await InitializeColumn(table, context);
 }
 
 Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
@@ -381,45 +324,6 @@ Task<SqlStatus> AlterDefault(const AlterAction* action, TableDescriptor* table,
   CO_RETURN_IF_ERROR(bound);
   column.default_expr = std::move(text);
   co_return SqlStatus();
-}
-
-Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan, SchemaContext* context) {
-  FormatSettings settings = *context->eval->settings;
-  const auto holds_ids = [&](const ExprPtr& e) {
-    return e != nullptr && HoldsObjectIds(e->type.id, settings.own_types);
-  };
-  const auto uses_names = [&](const Expr& node) {
-    // Neither nextval() nor a comparison is worth reading the whole catalog.
-    if (IsInteger(node.type.id) || node.type.id == TypeId::kBool) return false;
-    return std::ranges::any_of(node.args, holds_ids) ||
-           (node.kind == ExprKind::kCast && node.args[0]->kind != ExprKind::kConstant &&
-            HoldsObjectIds(node.type.id, settings.own_types));
-  };
-  if (std::ranges::none_of(exprs, [&](const ExprPtr& e) { return AnyNode(*e, uses_names); }))
-    co_return co_await scan;
-  std::function<SqlStatus()> load = [&]() -> SqlStatus {
-    if (context->view->Snapshot() == nullptr) return NeedsLoading();
-    return {};
-  };
-  CO_RETURN_IF_ERROR(co_await BindNames(std::move(load), context));
-  const auto names = MakeSystemCatalog(context->view->Snapshot(), context->eval->session);
-  settings.reg_names = names.get();
-  const ScopedValue with_names(&context->eval->settings, &settings);
-  // A parameter would outlive the settings that it uses.
-  Task<SqlStatus> running = std::move(scan);
-  co_return co_await running;
-}
-
-Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,
-                              SchemaContext* context) {
-  const ColumnFilter is_it = [&](const ColumnDescriptor& column) { return column.id == column_id; };
-  std::vector<CheckConstraint> checks;
-  BindCondition condition = [&]() -> SqlResult<ExprPtr> {
-    ASSIGN_OR_RETURN(checks, DomainChecksOf(*table, is_it, context->view));
-    return checks.empty() ? nullptr : checks[0].predicate;
-  };
-  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(checks[0].name, *table); };
-  co_return co_await TestRows(table, std::move(condition), std::move(failure), context);
 }
 
 }  // namespace steno::sql

@@ -7,6 +7,7 @@
 #include "kv/api/keys.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/temporary.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/split_points.h"
@@ -45,28 +46,11 @@ Task<SqlResult<ConstraintDescriptor>> NameKey(ConstraintDescriptor made, std::st
   co_return made;
 }
 
-Task<SqlStatus> AddPrimaryKey(IndexDescriptor index, ConstraintDescriptor constraint,
-                              const TableDescriptor* before, TableDescriptor* table,
-                              SchemaContext* context) {
-  std::vector<size_t> nullable;
-  for (const IndexColumn& column : index.columns) {
-    const auto ordinal = static_cast<size_t>(table->OrdinalOf(column.column_id));
-    if (!std::exchange(table->columns[ordinal].not_null, true)) nullable.push_back(ordinal);
-  }
-  // The hidden key goes, and with it every entry that refers to rows by it.
-  const auto hidden =
-      static_cast<size_t>(before->OrdinalOf(before->primary().columns[0].column_id));
-  table->columns.erase(table->columns.begin() + static_cast<ptrdiff_t>(hidden));
+// The hidden key goes, and with it every entry that refers to rows by it.
+void ReplaceHiddenKey(IndexDescriptor index, TableDescriptor* table) {
+  table->columns.erase(table->columns.begin() +
+                       table->OrdinalOf(table->primary().columns[0].column_id));
   table->indexes[0] = std::move(index);
-  table->constraints.push_back(std::move(constraint));
-  std::function<SqlStatus(Row*)> map = [&](Row* row) -> SqlStatus {
-    for (const size_t ordinal : nullable) {
-      if ((*row)[ordinal].is_null()) return ContainsNulls(*before, before->columns[ordinal]);
-    }
-    row->erase(row->begin() + static_cast<ptrdiff_t>(hidden));
-    return {};
-  };
-  co_return co_await RewriteTable(before, table, std::move(map), context);
 }
 
 }  // namespace
@@ -160,6 +144,10 @@ ast::Names TakeIndex(const IndexDescriptor& index, TableDescriptor* table, Schem
 Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* table,
                              std::function<SqlStatus(Row*)> map, SchemaContext* context,
                              bool calls) {
+  const TableWork* const work = WorkOfOpenTable(before->id, *context);
+  // The last phase starts from the stored rows, and would undo another rewrite.
+  if (work != nullptr && before != &work->stored)
+    co_return errors::Internal("a table is rewritten before its descriptor is complete");
   const auto count = static_cast<uint32_t>(table->indexes.size());
   CO_ASSIGN_OR_RETURN(DescriptorId next, co_await AllocateDescriptorIds(context->db, count));
   std::vector<uint32_t> ids;
@@ -170,12 +158,16 @@ Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* tab
   // this transaction wrote them with, the streams have to send the whole table again.
   if (context->txn->HasBufferedWriteIn(
           kv::keys::IndexSpan(before->key_id(), before->primary().id)) &&
-      context->txn->HasBufferedWriteIn(descriptor)) {
+      (work != nullptr ? work->follows_other_ddl : context->txn->HasBufferedWriteIn(descriptor))) {
     table->truncations += kTruncationsOfRewrite;
   }
   for (const IndexDescriptor& index : before->indexes) {
-    context->changes->DropIndex(before->key_id(), index.id);
+    // Whoever has removed another index has dropped its entries.
+    if (index.primary || table->FindIndex(index.id) != nullptr)
+      context->changes->DropIndex(before->key_id(), index.id);
   }
+  // The new rows hold all their columns. `before` still reads the old ones.
+  for (ColumnDescriptor& column : table->columns) column.missing_value.clear();
   for (IndexDescriptor& index : table->indexes) {
     for (ConstraintDescriptor& constraint : table->constraints) {
       if (constraint.index_id == index.id) constraint.index_id = next;
@@ -236,7 +228,6 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
           table, table, what, what, ast::DropBehavior::kRestrict, context));
     }
   }
-  const TableDescriptor before = *table;
   CO_ASSIGN_OR_RETURN(IndexDescriptor index, IndexOver(*table, columns, primary));
   index.included = std::move(included);
   index.inherited_from = inherited_from;
@@ -245,25 +236,19 @@ Task<SqlStatus> AddKeyConstraint(const ast::Constraint* constraint, ast::Names c
   index.nulls_not_distinct = nulls_not_distinct;
   KeepIndexOptions(constraint->storage, context->format, &index);
   CO_ASSIGN_OR_RETURN(
-      made, co_await NameKey(std::move(made), std::move(name), columns, &before, &index, context));
+      made, co_await NameKey(std::move(made), std::move(name), columns, table, &index, context));
+  for (const uint32_t id : made.column_ids) {
+    table->columns[static_cast<size_t>(table->OrdinalOf(id))].not_null |= primary;
+  }
+  table->constraints.push_back(std::move(made));
   if (index.primary) {
     if (is_identity) table->identity_index = index.oid;
-    co_return co_await AddPrimaryKey(std::move(index), std::move(made), &before, table, context);
+    ReplaceHiddenKey(std::move(index), table);
+  } else {
+    context->changes->AddIndex(table->key_id(), index.id);
+    table->indexes.push_back(std::move(index));
   }
-  std::vector<uint32_t> ids = {index.id};
-  context->changes->AddIndex(table->key_id(), index.id);
-  table->indexes.push_back(std::move(index));
-  table->constraints.push_back(std::move(made));
-  std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
-  SqlStatus done = co_await FillIndexes(&before, table, std::move(ids), std::move(same), context);
-  const ConstraintDescriptor* const added = &table->constraints.back();
-  if (!done.has_value() || !added->deferrable) co_return done;
-  for (const uint32_t id : primary ? added->column_ids : std::vector<uint32_t>()) {
-    done = co_await CheckNoNulls(table, table->OrdinalOf(id), context);
-    CO_RETURN_IF_ERROR(done);
-    table->columns[static_cast<size_t>(table->OrdinalOf(id))].not_null = true;
-  }
-  co_return co_await CheckExclusion(added, table, context);
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> AddCheckConstraint(const ast::Constraint* constraint, TableDescriptor* table,
@@ -276,20 +261,13 @@ Task<SqlStatus> AddCheckConstraint(const ast::Constraint* constraint, TableDescr
   CO_RETURN_IF_ERROR(bound);
   CO_ASSIGN_OR_RETURN(table->constraints.back().oid,
                       co_await AllocateDescriptorIds(context->db, 1));
-  if (!table->constraints.back().validated) co_return SqlStatus();
-  co_return co_await CheckRows(table, &table->constraints.back(), context);
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> AddForeignKeyConstraint(const ast::Constraint* constraint, ast::Names columns,
                                         TableDescriptor* table, SchemaContext* context) {
-  const TableDescriptor before = *table;
-  CO_ASSIGN_OR_RETURN(const size_t place,
-                      co_await AddForeignKey(constraint, std::move(columns), table, context));
-  SqlStatus indexed = co_await KeepReferenceIndexes(&before, table, context);
-  CO_RETURN_IF_ERROR(indexed);
-  const ConstraintDescriptor& added = table->constraints[place];
-  if (!added.validated) co_return SqlStatus();
-  co_return co_await CheckForeignKey(table, added.oid, context);
+  CO_RETURN_IF_ERROR(co_await AddForeignKey(constraint, std::move(columns), table, context));
+  co_return co_await KeepReferenceIndexes(table, table, context);
 }
 
 namespace {
@@ -308,27 +286,18 @@ std::vector<ConstraintDescriptor>::iterator FindConstraint(TableDescriptor* tabl
 
 }  // namespace
 
-Task<SqlStatus> ValidateConstraint(const AlterAction* action, TableDescriptor* table,
-                                   SchemaContext* context) {
-  const auto found = FindConstraint(table, action->name);
-  if (found == table->constraints.end()) co_return NoSuchConstraint(*table, action->name);
+SqlStatus ValidateConstraint(const AlterAction& action, TableDescriptor* table) {
+  const auto found = FindConstraint(table, action.name);
+  if (found == table->constraints.end()) return NoSuchConstraint(*table, action.name);
   const bool foreign = found->kind == ConstraintDescriptor::Kind::kForeignKey;
   if (!foreign && found->kind != ConstraintDescriptor::Kind::kCheck) {
-    co_return errors::Make(
+    return errors::Make(
         sqlstate::kWrongObjectType,
         fmt::format("constraint \"{}\" of relation \"{}\" is not a foreign key or check constraint",
-                    action->name, table->name));
+                    action.name, table->name));
   }
-  if (found->validated) co_return SqlStatus();
-  SqlStatus checked;
-  if (foreign) {
-    checked = co_await CheckForeignKey(table, found->oid, context);
-  } else {
-    checked = co_await CheckRows(table, &*found, context);
-  }
-  CO_RETURN_IF_ERROR(checked);
   found->validated = true;
-  co_return SqlStatus();
+  return {};
 }
 
 SqlStatus AlterConstraint(const AlterAction& action, TableDescriptor* table) {
@@ -347,7 +316,7 @@ SqlStatus AlterConstraint(const AlterAction& action, TableDescriptor* table) {
 }
 
 Task<SqlStatus> DropPrimaryKey(TableDescriptor* table, SchemaContext* context) {
-  const TableDescriptor before = *table;
+  const TableWork work = {.stored = *table};
   const IndexDescriptor key = table->primary();
   DeleteNamespaceEntry(context->txn, table->schema_id, key.name);
   for (const ConstraintDescriptor& constraint : table->constraints) {
@@ -362,11 +331,8 @@ Task<SqlStatus> DropPrimaryKey(TableDescriptor* table, SchemaContext* context) {
   AddHiddenKey(table, oid);
   SqlStatus kept = co_await KeepReferenceIndexes(nullptr, table, context);
   CO_RETURN_IF_ERROR(kept);
-  std::function<SqlStatus(Row*)> number = [context](Row* row) {
-    row->push_back(Datum::Int(context->eval->session->NextRowId()));
-    return SqlStatus();
-  };
-  co_return co_await RewriteTable(&before, table, std::move(number), context);
+  if (WorkOfOpenTable(table->id, *context) != nullptr) co_return SqlStatus();
+  co_return co_await UpdateRows(&work, table, context);
 }
 
 Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table,

@@ -1,19 +1,21 @@
-// ALTER TABLE: its actions, one after the other.
+// ALTER TABLE, in three phases (ADR 46): it checks the actions and binds each USING against the old
+// table, applies the actions to the descriptors in PostgreSQL's passes, and then updates the rows.
 #include "sql/schema/alter_table.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <memory>
 #include <utility>
 
 #include "sql/catalog/rows/index_method.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/table/field_users.h"
-#include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/move_table.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
@@ -45,44 +47,36 @@ SqlError IsIdentity(const TableDescriptor& table, const ColumnDescriptor& column
                                   column.name, table.name));
 }
 
-Task<SqlStatus> AlterColumn(const AlterAction* action, TableDescriptor* table,
-                            SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const int ordinal, OrdinalOf(*table, action->name));
+SqlStatus AlterNotNull(const AlterAction& action, TableDescriptor* table,
+                       const SchemaContext& context) {
+  ASSIGN_OR_RETURN(const int ordinal, OrdinalOf(*table, action.name));
   ColumnDescriptor& column = table->columns[static_cast<size_t>(ordinal)];
-  switch (action->type) {
-    case AlterAction::Type::kSetNotNull: {
-      if (column.not_null) break;
-      SqlStatus full = co_await CheckNoNulls(table, ordinal, context);
-      CO_RETURN_IF_ERROR(full);
-      column.not_null = true;
-      co_return NameNotNull(action->text, column.name, table, *context);
-    }
-    default:
-      if (column.identity != 0) co_return IsIdentity(*table, column);
-      if (InPrimaryKey(*table, column.id)) {
-        co_return errors::Make(sqlstate::kInvalidTableDefinition,
-                               fmt::format("column \"{}\" is in a primary key", column.name));
-      }
-      column.not_null = false;
-      column.not_null_name.clear();
-      break;
+  if (action.type == AlterAction::Type::kSetNotNull) {
+    if (std::exchange(column.not_null, true)) return {};
+    return NameNotNull(action.text, column.name, table, context);
   }
-  co_return SqlStatus();
+  if (column.identity != 0) return IsIdentity(*table, column);
+  if (InPrimaryKey(*table, column.id)) {
+    return errors::Make(sqlstate::kInvalidTableDefinition,
+                        fmt::format("column \"{}\" is in a primary key", column.name));
+  }
+  column.not_null = false;
+  column.not_null_name.clear();
+  return {};
 }
 
-Task<SqlStatus> AddConstraint(const AlterAction* action, TableDescriptor* table,
-                              SchemaContext* context) {
-  switch (action->constraint.type) {
+Task<SqlStatus> AddConstraint(const ast::Constraint* constraint, ast::Names columns,
+                              TableDescriptor* table, SchemaContext* context) {
+  switch (constraint->type) {
     case ast::Constraint::Type::kPrimaryKey:
     case ast::Constraint::Type::kUnique:
-      return AddKeyConstraint(&action->constraint, action->constraint.columns, table, context);
+      return AddKeyConstraint(constraint, std::move(columns), table, context);
     case ast::Constraint::Type::kCheck:
-      return AddCheckConstraint(&action->constraint, table, context);
+      return AddCheckConstraint(constraint, table, context);
     case ast::Constraint::Type::kForeignKey:
-      return AddForeignKeyConstraint(&action->constraint, action->constraint.columns, table,
-                                     context);
+      return AddForeignKeyConstraint(constraint, std::move(columns), table, context);
     case ast::Constraint::Type::kExclude:
-      return AddExclusionConstraint(&action->constraint, table, context);
+      return AddExclusionConstraint(constraint, table, context);
     default:
       break;
   }
@@ -117,9 +111,6 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
     case Type::kSetDefault:
     case Type::kDropDefault:
       return AlterDefault(action, table, context);
-    case Type::kSetNotNull:
-    case Type::kDropNotNull:
-      return AlterColumn(action, table, context);
     case Type::kAddIdentity:
     case Type::kSetIdentity:
     case Type::kDropIdentity:
@@ -127,11 +118,9 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
     case Type::kDropColumn:
       return DropUnusedColumn(action, table, context);
     case Type::kAddConstraint:
-      return AddConstraint(action, table, context);
+      return AddConstraint(&action->constraint, action->constraint.columns, table, context);
     case Type::kDropConstraint:
       return DropConstraint(action, table, context);
-    case Type::kValidateConstraint:
-      return ValidateConstraint(action, table, context);
     case Type::kOwnerTo:
       return ChangeOwner(action->text, table, context);
     case Type::kSetOptions:
@@ -148,6 +137,11 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
   return
       [](const AlterAction* what, TableDescriptor* target, SchemaContext* in) -> Task<SqlStatus> {
         switch (what->type) {
+          case Type::kSetNotNull:
+          case Type::kDropNotNull:
+            co_return AlterNotNull(*what, target, *in);
+          case Type::kValidateConstraint:
+            co_return ValidateConstraint(*what, target);
           case Type::kResetOptions:
             co_return ResetOptions(*what, target);
           case Type::kAlterConstraint:
@@ -174,7 +168,26 @@ Task<SqlStatus> RunAction(const AlterAction* action, TableDescriptor* table,
 
 // PostgreSQL carries a statement's actions out in this order, and so `DROP DEFAULT, TYPE .., SET
 // DEFAULT ..` works in any.
-enum class Pass { kDrop, kTypes, kAddColumns, kExpressions, kColumns, kConstraints, kRest };
+enum class Pass {
+  kDrop,
+  kTypes,
+  kAddColumns,
+  kExpressions,
+  kNotNull,
+  kKeysUsingIndexes,
+  kKeysOfColumns,
+  kKeys,
+  kDefaults,
+  kConstraintsOfColumns,  // checks and foreign keys
+  kConstraints,
+  kRest,
+};
+
+bool MakesIndex(const ast::Constraint& constraint) {
+  using Type = ast::Constraint::Type;
+  return constraint.type == Type::kPrimaryKey || constraint.type == Type::kUnique ||
+         constraint.type == Type::kExclude;
+}
 
 Pass PassOf(const AlterAction& action) {
   using Type = AlterAction::Type;
@@ -192,26 +205,28 @@ Pass PassOf(const AlterAction& action) {
       return Pass::kExpressions;
     case Type::kAddColumn:
       return Pass::kAddColumns;
-    case Type::kSetDefault:
     case Type::kSetNotNull:
-      return Pass::kColumns;
-    case Type::kAddConstraint:
+      return Pass::kNotNull;
+    case Type::kSetDefault:
     case Type::kAddIdentity:
-      return Pass::kConstraints;
+      return Pass::kDefaults;
+    case Type::kAddConstraint:
+      if (!action.constraint.using_index.empty()) return Pass::kKeysUsingIndexes;
+      return MakesIndex(action.constraint) ? Pass::kKeys : Pass::kConstraints;
     default:
       return Pass::kRest;
   }
 }
 
-// All actions of such a pass share one rewrite of the table.
-bool RewritesRows(Pass pass) {
+// The actions of such a pass run together, since an index or a check may have several of them.
+bool ChangesValues(Pass pass) {
   return pass == Pass::kTypes || pass == Pass::kExpressions;
 }
 
-// Runs the actions, which are all those of a pass that rewrites rows, or a single other one.
+// Runs the actions, which are all those of a pass that changes values, or a single other one.
 Task<SqlStatus> RunStep(std::vector<const AlterAction*> step, TableDescriptor* table,
                         SchemaContext* context) {
-  if (RewritesRows(PassOf(*step[0]))) return ChangeTypes(step, table, context);
+  if (ChangesValues(PassOf(*step[0]))) return ChangeTypes(step, table, context);
   return RunAction(step[0], table, context);
 }
 
@@ -242,39 +257,6 @@ Task<SqlStatus> RunBelow(std::vector<const AlterAction*> step, TableDescriptor* 
   co_return SqlStatus();
 }
 
-// Checks the foreign keys that refer to the step's columns, if the table is partitioned.
-Task<SqlStatus> CheckKeysToPartitioned(std::vector<const AlterAction*> step,
-                                       const TableDescriptor* table, SchemaContext* context) {
-  if (!table->is_partitioned()) co_return SqlStatus();
-  for (const DescriptorId id : table->referencing_tables) {
-    CO_ASSIGN_OR_RETURN(const TableDescriptor child, co_await LockTable(id, context));
-    for (const ConstraintDescriptor& key : child.constraints) {
-      if (key.referenced_table != table->id || !key.validated) continue;
-      const bool changed = std::ranges::any_of(step, [&](const AlterAction* action) {
-        const ColumnDescriptor* const column = table->FindColumn(action->name);
-        return column != nullptr && std::ranges::count(key.referenced_column_ids, column->id) > 0;
-      });
-      if (changed) CO_RETURN_IF_ERROR(co_await CheckForeignKey(&child, key.oid, context));
-    }
-  }
-  co_return SqlStatus();
-}
-
-// Once all its partitions are rewritten, checks the keys to the table and to those above and below.
-Task<SqlStatus> CheckKeysToTree(std::vector<const AlterAction*> step, const TableDescriptor* table,
-                                SchemaContext* context) {
-  for (DescriptorId id = table->partition_of; id != 0;) {
-    CO_ASSIGN_OR_RETURN(const TableDescriptor above, co_await LockTable(id, context));
-    CO_RETURN_IF_ERROR(co_await CheckKeysToPartitioned(step, &above, context));
-    id = above.partition_of;
-  }
-  CO_RETURN_IF_ERROR(co_await CheckKeysToPartitioned(step, table, context));
-  const PartitionChange check = [&](const TableDescriptor*, TableDescriptor* below) {
-    return CheckKeysToPartitioned(step, below, context);
-  };
-  co_return co_await ChangePartitions(table, &check, context);
-}
-
 // Stored values of a row type hold their fields by position. A new column that takes the place of
 // a dropped one would hide the drop from the check at the end of the statement.
 Task<SqlStatus> CheckRowTypesSoFar(const TableDescriptor* table, SchemaContext* context) {
@@ -288,58 +270,119 @@ Task<SqlStatus> CheckRowTypesSoFar(const TableDescriptor* table, SchemaContext* 
   co_return checked;
 }
 
-// A rewrite would check the partitions' copies of dropped constraints, and a foreign key to the
-// table itself needs their copies of an added key.
-Task<SqlStatus> SyncPartitionsSoFar(TableDescriptor* table, SchemaContext* context) {
-  PutTable(*table, context);
-  CO_RETURN_IF_ERROR(co_await SyncPartitions(table->id, context));
-  CO_ASSIGN_OR_RETURN(*table, co_await LockTable(table->id, context));
-  co_return SqlStatus();
-}
+// The first two phases: they change the descriptors of an open table and of its partitions.
+class TableAlteration {
+ public:
+  TableAlteration(const ast::AlterTableStatement* alter, TableDescriptor table,
+                  SchemaContext* context)
+      : alter_(*alter), table_(std::move(table)), context_(*context) {}
 
-Task<SqlStatus> RunActions(const ast::AlterTableStatement* alter, TableDescriptor* table,
-                           SchemaContext* context) {
-  std::vector<const AlterAction*> actions;
-  std::deque<AlterAction> replaced;
-  for (const AlterAction& action : alter->actions) {
-    const ColumnDescriptor* const column = action.type == AlterAction::Type::kDropConstraint
-                                               ? FindNotNull(action.name, *table, *context)
-                                               : nullptr;
-    if (column != nullptr) {
-      replaced.push_back({.type = AlterAction::Type::kDropNotNull, .name = column->name});
+  Task<SqlStatus> Run() {
+    const TableWork& work = OpenTable(table_, &context_);
+    for (const AlterAction& action : alter_.actions) CO_RETURN_IF_ERROR(co_await Prepare(&action));
+    // Adding a column adds steps to later passes.
+    for (const auto& [pass, steps] : passes_) {
+      if (ChangesValues(pass)) {
+        std::vector<const AlterAction*> all;
+        for (const Step& step : steps) all.push_back(step.action);
+        CO_RETURN_IF_ERROR(co_await RunInTree(std::move(all)));
+        continue;
+      }
+      if (pass == Pass::kAddColumns && drops_column_)
+        CO_RETURN_IF_ERROR(co_await CheckRowTypesSoFar(&table_, &context_));
+      for (const Step& step : steps) CO_RETURN_IF_ERROR(co_await RunOne(step));
     }
-    actions.push_back(column != nullptr ? &replaced.back() : &action);
+    // A key of ONLY a partitioned table is invalid until the partitions' keys are attached.
+    for (IndexDescriptor& index : table_.indexes) {
+      const bool is_new =
+          std::ranges::count(work.stored.indexes, index.oid, &IndexDescriptor::oid) == 0;
+      if (is_new && alter_.only && !table_.partitioning.partitions.empty()) {
+        index.state = ElementState::kWriteOnly;
+      }
+    }
+    if (table_.is_partitioned()) co_return co_await Sync(ast::DropBehavior::kDefault);
+    PutTable(table_, &context_);
+    co_return SqlStatus();
   }
-  std::ranges::stable_sort(actions, {}, [](const AlterAction* a) { return PassOf(*a); });
-  std::vector<const AlterAction*> step;
-  bool has_dropped = false;
-  for (size_t i = 0; i < actions.size(); ++i) {
-    SqlStatus done = co_await CheckPartitionAction(actions[i], alter->only, table, context);
-    CO_RETURN_IF_ERROR(done);
-    step.push_back(actions[i]);
-    const Pass pass = PassOf(*actions[i]);
-    if (RewritesRows(pass) && i + 1 < actions.size() && PassOf(*actions[i + 1]) == pass) continue;
-    has_dropped = has_dropped || actions[i]->type == AlterAction::Type::kDropColumn;
-    if (pass == Pass::kAddColumns && std::exchange(has_dropped, false)) {
-      CO_RETURN_IF_ERROR(co_await CheckRowTypesSoFar(table, context));
+
+ private:
+  struct Step {
+    const AlterAction* action;
+    const ast::Constraint* of_column = nullptr;  // set: adds this constraint of the action's column
+  };
+
+  Task<SqlStatus> Prepare(const AlterAction* action) {
+    if (action->type == AlterAction::Type::kDropConstraint) {
+      if (const ColumnDescriptor* const column = FindNotNull(action->name, table_, context_)) {
+        replaced_.push_back({.type = AlterAction::Type::kDropNotNull, .name = column->name});
+        action = &replaced_.back();
+      }
     }
-    const bool needs_sync = RewritesRows(pass) ? PassOf(*actions[0]) == Pass::kDrop
-                                               : i > 0 && actions[i]->constraint.type ==
-                                                              ast::Constraint::Type::kForeignKey;
-    if (needs_sync && table->is_partitioned()) {
-      CO_RETURN_IF_ERROR(co_await SyncPartitionsSoFar(table, context));
-    }
-    const uint32_t old_primary = table->primary().id;
-    done = co_await RunStep(step, table, context);
-    if (done.has_value() && !alter->only) done = co_await RunBelow(step, table, context);
-    CO_RETURN_IF_ERROR(done);
-    if (RewritesRows(pass) && table->primary().id != old_primary) {
-      CO_RETURN_IF_ERROR(co_await CheckKeysToTree(step, table, context));
-    }
-    step.clear();
+    CO_RETURN_IF_ERROR(co_await CheckPartitionAction(action, alter_.only, &table_, &context_));
+    passes_[PassOf(*action)].push_back({action});
+    drops_column_ |= action->type == AlterAction::Type::kDropColumn;
+    if (action->type != AlterAction::Type::kAlterType) co_return SqlStatus();
+    CO_RETURN_IF_ERROR(co_await BindTypeConversion(action, &table_, &context_));
+    const PartitionChange bind = [this, action](const TableDescriptor*, TableDescriptor* below) {
+      return BindTypeConversion(action, below, &context_);
+    };
+    co_return co_await ChangePartitions(&table_, &bind, &context_);
   }
-  co_return SqlStatus();
-}
+
+  Task<SqlStatus> RunOne(Step step) {
+    const AlterAction& action = *step.action;
+    const ast::Constraint& constraint = step.of_column ? *step.of_column : action.constraint;
+    // It may refer to a partition, by a key that this statement adds.
+    if (constraint.type == ast::Constraint::Type::kForeignKey && table_.is_partitioned())
+      CO_RETURN_IF_ERROR(co_await Sync(ast::DropBehavior::kDefault));
+    if (step.of_column != nullptr) {
+      ast::Names column(1, action.column.name);
+      co_return co_await AddConstraint(step.of_column, std::move(column), &table_, &context_);
+    }
+    if (action.type == AlterAction::Type::kAddColumn &&
+        table_.FindColumn(action.column.name) == nullptr) {
+      AddStepsOfColumn(action);
+    }
+    std::vector<const AlterAction*> alone(1, &action);
+    CO_RETURN_IF_ERROR(co_await RunInTree(std::move(alone)));
+    // The partitions' copies go at once, because they could be in the way of later actions.
+    if (action.type == AlterAction::Type::kDropConstraint && table_.is_partitioned())
+      co_return co_await Sync(action.behavior);
+    co_return SqlStatus();
+  }
+
+  void AddStepsOfColumn(const AlterAction& action) {
+    for (const ast::Constraint& constraint : action.column.constraints) {
+      if (MakesIndex(constraint)) {
+        passes_[Pass::kKeysOfColumns].push_back({&action, &constraint});
+      } else if (constraint.type == ast::Constraint::Type::kCheck ||
+                 constraint.type == ast::Constraint::Type::kForeignKey) {
+        passes_[Pass::kConstraintsOfColumns].push_back({&action, &constraint});
+      }
+    }
+  }
+
+  Task<SqlStatus> RunInTree(std::vector<const AlterAction*> actions) {
+    CO_RETURN_IF_ERROR(co_await RunStep(actions, &table_, &context_));
+    if (alter_.only) co_return SqlStatus();
+    co_return co_await RunBelow(std::move(actions), &table_, &context_);
+  }
+
+  // Writes the table and updates its partitions, which can change the table again.
+  Task<SqlStatus> Sync(ast::DropBehavior behavior) {
+    PutTable(table_, &context_);
+    CO_RETURN_IF_ERROR(co_await SyncPartitions(table_.id, &context_, /*attached=*/0, behavior));
+    CO_ASSIGN_OR_RETURN(table_, co_await LockTable(table_.id, &context_));
+    co_return SqlStatus();
+  }
+
+  const ast::AlterTableStatement& alter_;
+  TableDescriptor table_;
+  SchemaContext& context_;
+  std::map<Pass, std::vector<Step>> passes_;
+  std::deque<AlterAction> replaced_;
+  bool drops_column_ = false;
+};
 
 }  // namespace
 
@@ -462,19 +505,9 @@ Task<SqlStatus> ChangeTable(const ast::AlterTableStatement* alter, TableDescript
     co_return co_await (attaches ? AttachPartition(&action, std::move(table), context)
                                  : DetachPartition(&action, std::move(table), context));
   }
-  const std::vector<IndexDescriptor> before = table.indexes;
-  SqlStatus done = co_await RunActions(alter, &table, context);
-  CO_RETURN_IF_ERROR(done);
-  // A key of ONLY a partitioned table is invalid until the partitions' keys are attached.
-  for (IndexDescriptor& index : table.indexes) {
-    const bool is_new = std::ranges::count(before, index.oid, &IndexDescriptor::oid) == 0;
-    if (is_new && alter->only && !table.partitioning.partitions.empty()) {
-      index.state = ElementState::kWriteOnly;
-    }
-  }
-  const DescriptorId partitioned = table.is_partitioned() ? table.id : 0;
-  PutTable(std::move(table), context);
-  co_return partitioned == 0 ? SqlStatus() : co_await SyncPartitions(partitioned, context);
+  TableAlteration alteration(alter, std::move(table), context);
+  std::function<Task<SqlStatus>()> change = [&alteration] { return alteration.Run(); };
+  co_return co_await WithRowWork(std::move(change), context);
 }
 
 Task<SqlResult<std::string>> AlterTable(const ast::AlterTableStatement* alter,

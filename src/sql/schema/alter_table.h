@@ -1,5 +1,6 @@
-// The actions of ALTER TABLE. Each changes *table, the descriptor that is written at the end, and
-// may rewrite rows at once. Internal.
+// The actions of ALTER TABLE. Each changes *table, the descriptor that is written at the end.
+// Its rows follow afterwards, so an action needs an open table (alter/row_work.h). Only DROP COLUMN
+// also works on others, for cascades. Internal.
 #pragma once
 
 #include "sql/schema/statements.h"
@@ -26,13 +27,13 @@ Task<SqlStatus> AddExclusionConstraint(const ast::Constraint* constraint, TableD
 // Whether the constraint can be over its columns' types, and all rows keep to it. 23P01.
 Task<SqlStatus> CheckExclusion(const ConstraintDescriptor* constraint, const TableDescriptor* table,
                                SchemaContext* context);
-Task<SqlStatus> ValidateConstraint(const AlterAction* action, TableDescriptor* table,
-                                   SchemaContext* context);
+SqlStatus ValidateConstraint(const AlterAction& action, TableDescriptor* table);
 SqlStatus AlterConstraint(const AlterAction& action, TableDescriptor* table);
 Task<SqlStatus> DropConstraint(const AlterAction* action, TableDescriptor* table,
                                SchemaContext* context);
 // The rows go on under a hidden key.
 Task<SqlStatus> DropPrimaryKey(TableDescriptor* table, SchemaContext* context);
+// Without its keys, checks and foreign keys, which belong to later passes.
 Task<SqlStatus> AddColumn(const AlterAction* action, TableDescriptor* table,
                           SchemaContext* context);
 // Gives a partition the column that its parent has got.
@@ -40,7 +41,10 @@ Task<SqlStatus> AddInheritedColumn(ColumnDescriptor column, TableDescriptor* tab
                                    SchemaContext* context);
 Task<SqlStatus> DropColumn(const AlterAction* action, TableDescriptor* table,
                            SchemaContext* context);
-// ALTER COLUMN TYPE, for all columns of a statement at once: USING sees the rows as they were.
+// Binds what ALTER COLUMN TYPE makes of the rows. REQUIRES: no action has changed the table yet.
+Task<SqlStatus> BindTypeConversion(const AlterAction* action, const TableDescriptor* table,
+                                   SchemaContext* context);
+// All ALTER COLUMN TYPE of a statement at once, or all SET EXPRESSION.
 Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescriptor* table,
                             SchemaContext* context);
 // The column keeps its values, and is an ordinary one from now on.
@@ -64,8 +68,5 @@ SqlResult<int> OrdinalOf(const TableDescriptor& table, const std::string& column
 Task<SqlStatus> RewriteTable(const TableDescriptor* before, TableDescriptor* table,
                              std::function<SqlStatus(Row*)> map, SchemaContext* context,
                              bool calls = false);
-// Checks the values that the rows have in the column against its domain, if it has one.
-Task<SqlStatus> CheckDomainOf(const TableDescriptor* table, uint32_t column_id,
-                              SchemaContext* context);
 
 }  // namespace steno::sql

@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/scoped_value.h"
 #include "kv/api/keys.h"
-#include "sql/binder/standalone.h"
+#include "sql/binder/coerce.h"
+#include "sql/binder/expr/object_names.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/table_codec.h"
+#include "sql/catalog/virtual/virtual_table.h"
 #include "sql/exec/write/bulk_writer.h"
 #include "sql/exec/write/open_writers.h"
+#include "sql/expr/function.h"
 #include "sql/expr/function_host.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/access/privileges.h"
@@ -57,18 +61,7 @@ Task<SqlStatus> RunWithoutNestedDdl(const TableDescriptor* table, Task<SqlStatus
   CO_ASSIGN_OR_RETURN(const auto after,
                       co_await Catalog::ReadDescriptor(txn, table->id, /*lock=*/false));
   if (before == after) co_return SqlStatus();
-  co_return errors::Make(
-      sqlstate::kObjectInUse,
-      fmt::format("a function cannot alter \"{}\" while its rows are being rewritten or checked",
-                  table->name));
-}
-
-SqlError WrittenDuringRewrite(const TableDescriptor& table) {
-  return errors::Make(
-      sqlstate::kObjectInUse,
-      fmt::format(
-          "a function cannot change rows of \"{}\" while they are being rewritten or indexed",
-          table.name));
+  co_return AlteredDuringRewrite(*table);
 }
 
 bool IndexesCallRoutines(const TableDescriptor& table) {
@@ -97,6 +90,21 @@ Task<SqlStatus> ComputeAndFill(std::span<Row> rows, IndexExpressions* expression
 }
 
 }  // namespace
+
+SqlError AlteredDuringRewrite(const TableDescriptor& table) {
+  return errors::Make(
+      sqlstate::kObjectInUse,
+      fmt::format("a function cannot alter \"{}\" while its rows are being rewritten or checked",
+                  table.name));
+}
+
+SqlError WrittenDuringRewrite(const TableDescriptor& table) {
+  return errors::Make(
+      sqlstate::kObjectInUse,
+      fmt::format(
+          "a function cannot change rows of \"{}\" while they are being rewritten or indexed",
+          table.name));
+}
 
 SqlError CannotCreateUnique(const TableDescriptor& table, const IndexDescriptor& index,
                             const Row& row, bool shows_key) {
@@ -231,61 +239,78 @@ SqlError ViolatedBySomeRow(const std::string& check, const TableDescriptor& tabl
   return AtTable(std::move(error), table);
 }
 
-Task<SqlStatus> CheckNoNulls(const TableDescriptor* table, int ordinal, SchemaContext* context) {
-  const auto column = static_cast<size_t>(ordinal);
-  std::function<SqlStatus(Row)> visit = [table, column](Row row) -> SqlStatus {
-    if (!row[column].is_null()) return {};
-    return ContainsNulls(*table, table->columns[column]);
+// Runs `scan` with the present names of objects, if `exprs` print or read a regclass or its kin.
+static Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan,
+                                        SchemaContext* context) {
+  FormatSettings settings = *context->eval->settings;
+  const auto holds_ids = [&](const ExprPtr& e) {
+    return e != nullptr && HoldsObjectIds(e->type.id, settings.own_types);
   };
-  co_return co_await ForEachRow(table, context, std::move(visit));
+  const auto uses_names = [&](const Expr& node) {
+    // Neither nextval() nor a comparison is worth reading the whole catalog.
+    if (IsInteger(node.type.id) || node.type.id == TypeId::kBool) return false;
+    return std::ranges::any_of(node.args, holds_ids) ||
+           (node.kind == ExprKind::kCast && node.args[0]->kind != ExprKind::kConstant &&
+            HoldsObjectIds(node.type.id, settings.own_types));
+  };
+  if (std::ranges::none_of(exprs, [&](const ExprPtr& e) { return AnyNode(*e, uses_names); }))
+    co_return co_await scan;
+  std::function<SqlStatus()> load = [&]() -> SqlStatus {
+    if (context->view->Snapshot() == nullptr) return NeedsLoading();
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(load), context));
+  const auto names = MakeSystemCatalog(context->view->Snapshot(), context->eval->session);
+  settings.reg_names = names.get();
+  const ScopedValue with_names(&context->eval->settings, &settings);
+  // A parameter would outlive the settings that it uses.
+  Task<SqlStatus> running = std::move(scan);
+  co_return co_await running;
 }
 
-namespace {
+Task<SqlStatus> WithLookups(ExprList exprs, Task<SqlStatus> scan, SchemaContext* context) {
+  LookupNeeds needs;
+  for (const ExprPtr& e : exprs) needs.Add(LookupsOf(*e));
+  EvalContext* const eval = context->eval;
+  if (needs.catalog && eval->catalog == nullptr) {
+    CO_ASSIGN_OR_RETURN(auto snapshot, co_await context->catalog->LoadSnapshot(
+                                           context->txn, Catalog::Dependence::kNone));
+    eval->catalog = context->host->KeepCatalog(std::move(snapshot));
+  }
+  std::shared_ptr<const ServerView> server;
+  if (needs.topics != 0) {
+    CO_ASSIGN_OR_RETURN(server, co_await context->host->LoadServerView(needs.topics));
+  }
+  const ScopedValue with_server(&eval->server, server.get());
+  co_return co_await WithCurrentNames(std::move(exprs), std::move(scan), context);
+}
 
-Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprPtr condition,
-                            std::function<SqlError()> failure, SchemaContext* context) {
-  const bool calls = CallsRoutines(*condition);
+Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprList exprs,
+                            std::function<SqlStatus(Row*)> test, SchemaContext* context) {
+  const auto calls_host = [](const Expr& e) { return e.function && e.function->calls_host; };
+  const bool calls = CallsRoutines(exprs) || std::ranges::any_of(exprs, [&](const ExprPtr& e) {
+                       return AnyNode(*e, calls_host);
+                     });
   std::function<Task<SqlStatus>(std::vector<Row>)> visit =
       [&](std::vector<Row> rows) -> Task<SqlStatus> {
-    for (const Row& row : rows) {
-      Datum holds;
-      std::function<SqlStatus()> test = [&]() -> SqlStatus {
-        ASSIGN_OR_RETURN(holds, EvaluateOn(*condition, row, *context->eval));
-        return {};
-      };
-      SqlStatus tested;
-      if (calls) {
-        tested = co_await EvaluateWithHostCalls(nullptr, context->eval, nullptr, std::move(test),
-                                                context->routines);
-      } else {
-        tested = test();
+    for (Row& row : rows) {
+      if (!calls) {
+        CO_RETURN_IF_ERROR(test(&row));
+        continue;
       }
-      CO_RETURN_IF_ERROR(tested);
-      if (!holds.is_null() && !holds.as_bool()) co_return failure();
+      std::function<SqlStatus()> repeatable = [&] { return test(&row); };
+      CO_RETURN_IF_ERROR(co_await EvaluateWithHostCalls(context->sequences, context->eval, nullptr,
+                                                        std::move(repeatable), context->routines));
     }
     co_return SqlStatus();
   };
-  Task<SqlStatus> scan =
-      WithCurrentNames({condition}, ForEachPage(table, context, std::move(visit)), context);
+  Task<SqlStatus> scan = ForEachPage(table, context, std::move(visit));
   if (!calls) co_return co_await scan;
   co_return co_await RunWithoutNestedDdl(table, std::move(scan), context->txn);
 }
 
-Task<SqlStatus> BindAndTestRows(const TableDescriptor* table, BindCondition condition,
-                                std::function<SqlError()> failure, SchemaContext* context) {
-  ExprPtr predicate;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(predicate, condition());
-    return {};
-  };
-  SqlStatus bound = co_await BindNames(std::move(bind), context);
-  if (!bound.has_value() || predicate == nullptr) co_return bound;
-  co_return co_await TestEachRow(table, std::move(predicate), std::move(failure), context);
-}
-
-// A superuser's session with steno.run_as_owner validates a table as its owner.
-Task<SqlStatus> RunValidation(const TableDescriptor* table, std::function<Task<SqlStatus>()> work,
-                              SchemaContext* context) {
+Task<SqlStatus> RunAsValidator(const TableDescriptor* table, std::function<Task<SqlStatus>()> work,
+                               SchemaContext* context) {
   const FunctionHost* const session = context->eval == nullptr ? nullptr : context->eval->session;
   if (session != nullptr && session->setting("steno.run_as_owner") == "on") {
     CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await RolesOf(context));
@@ -296,21 +321,26 @@ Task<SqlStatus> RunValidation(const TableDescriptor* table, std::function<Task<S
   co_return co_await work();
 }
 
-}  // namespace
-
-Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
-                          SchemaContext* context) {
-  BindCondition condition = [&] { return CheckOf(*check, *table, context->view); };
-  std::function<SqlError()> failure = [&] { return ViolatedBySomeRow(check->name, *table); };
-  co_return co_await TestRows(table, std::move(condition), std::move(failure), context);
-}
-
 Task<SqlStatus> TestRows(const TableDescriptor* table, BindCondition condition,
                          std::function<SqlError()> failure, SchemaContext* context) {
-  std::function<Task<SqlStatus>()> work = [&] {
-    return BindAndTestRows(table, condition, failure, context);
+  std::function<Task<SqlStatus>()> work = [&]() -> Task<SqlStatus> {
+    ExprPtr predicate;
+    std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+      ASSIGN_OR_RETURN(predicate, condition());
+      return {};
+    };
+    SqlStatus bound = co_await BindNames(std::move(bind), context);
+    if (!bound.has_value() || predicate == nullptr) co_return bound;
+    std::function<SqlStatus(Row*)> test = [&](Row* row) -> SqlStatus {
+      ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*predicate, *row, *context->eval));
+      if (!holds.is_null() && !holds.as_bool()) return failure();
+      return {};
+    };
+    const ExprList exprs(1, predicate);
+    Task<SqlStatus> scan = TestEachRow(table, exprs, std::move(test), context);
+    co_return co_await WithLookups(exprs, std::move(scan), context);
   };
-  co_return co_await RunValidation(table, std::move(work), context);
+  co_return co_await RunAsValidator(table, std::move(work), context);
 }
 
 }  // namespace steno::sql

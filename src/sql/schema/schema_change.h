@@ -58,6 +58,7 @@ struct SchemaChanges {
 };
 
 struct DdlEffects;  // event/ddl_effects.h
+struct RowWork;     // alter/row_work.h
 class SpillSpace;
 class TableLocker;  // table_locking.h
 
@@ -115,6 +116,7 @@ struct SchemaContext {
   // The statements around this one that are changing rows; null if there are none.
   OpenWriters* writers = nullptr;
   DdlEffects* effects = nullptr;  // null: no event trigger waits for the statement
+  RowWork* row_work = nullptr;    // null outside WithRowWork
   DdlTableLocks table_locks;
   kv::Isolation isolation = kv::Isolation::kSerializable;  // of `txn`
   bool in_savepoint = false;                               // or in an EXCEPTION block

@@ -17,6 +17,7 @@ namespace steno::sql {
 struct CatalogSnapshot;  // sql/catalog/catalog_view.h
 struct IndexBuild;       // index/online_index.h
 struct SchemaContext;    // schema_change.h
+struct ServerView;       // sql/expr/server_view.h
 class SystemCatalog;     // sql/expr/function_host.h
 
 class SchemaHost {
@@ -45,6 +46,8 @@ class SchemaHost {
   // --- Rows ---
   // Returns what functions ask about `snapshot`. It lives as long as this host.
   virtual const SystemCatalog* KeepCatalog(std::shared_ptr<const CatalogSnapshot> snapshot) = 0;
+  // Returns what functions ask about the nodes, such as the sizes of tables.
+  virtual Task<SqlResult<std::shared_ptr<const ServerView>>> LoadServerView(uint16_t topics) = 0;
   // From the table's statistics; 0 if there are none.
   virtual int64_t EstimateRows(TableKeyId table) = 0;
   // Makes sure that the session has so many hidden keys to give.

@@ -1,6 +1,7 @@
 // Runs testdata/*.td in input mode, over one cluster in memory for each file. Commands:
 //   run           the input's statements in one transaction; prints tags, notices or the error,
 //                 after which the transaction is rolled back
+//   cost TABLE    the same, and then how often they scanned the table, and if they rewrote it
 //   fill TABLE    each line of input is a row: texts of its columns, separated by |
 //   table NAME    the table's columns, indexes and constraints
 #include <fmt/format.h>
@@ -12,6 +13,8 @@
 #include <string>
 
 #include "absl/strings/str_split.h"
+#include "base/scoped_value.h"
+#include "kv/api/keys.h"
 #include "kv/txn/db.h"
 #include "kv/txn/txn_test_util.h"
 #include "sql/catalog/bootstrap.h"
@@ -59,6 +62,9 @@ class HostWithoutSession final : public SchemaHost {
   const SystemCatalog* KeepCatalog(std::shared_ptr<const CatalogSnapshot>) override {
     return nullptr;
   }
+  Task<SqlResult<std::shared_ptr<const ServerView>>> LoadServerView(uint16_t) override {
+    co_return Unsupported("a question to the nodes");
+  }
   int64_t EstimateRows(TableKeyId) override { return 0; }
   Task<SqlStatus> ReserveRowIds(int64_t) override { co_return Unsupported("a hidden key"); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(
@@ -95,6 +101,7 @@ class SchemaRunner final : public datadriven::Runner {
   std::string Run(const datadriven::Command& command) override {
     wall_.Advance(1'000'000);
     if (command.name == "run") return Wait(RunAll(command.input));
+    if (command.name == "cost") return Wait(Cost(command.Word(0), command.input));
     if (command.name == "fill") return Wait(Fill(command.Word(0), command.input));
     if (command.name == "table") return Wait(DescribeTable(command.Word(0)));
     return command.Unknown();
@@ -152,6 +159,31 @@ class SchemaRunner final : public datadriven::Runner {
     co_return std::get<TableDescriptor>(**descriptor);
   }
 
+  Task<std::optional<TableDescriptor>> FindCommitted(std::string name) {
+    const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "describe"});
+    std::optional<TableDescriptor> table = co_await Find(txn.get(), std::move(name));
+    co_await txn->Rollback();
+    co_return table;
+  }
+
+  // The tables are small, so a scan is one request.
+  Task<std::string> Cost(std::string name, std::string sql) {
+    const std::optional<TableDescriptor> before = co_await FindCommitted(name);
+    if (!before.has_value()) co_return "no such table\n";
+    const kv::Span rows = kv::keys::IndexSpan(before->key_id(), before->primary().id);
+    int scans = 0;
+    const ScopedValue counting(&cluster_.observe, [&](kv::NodeId, const kv::BatchRequest& batch) {
+      for (const kv::Request& request : batch.requests) {
+        const auto* const scan = std::get_if<kv::ScanRequest>(&request);
+        if (scan != nullptr && scan->span.Overlaps(rows)) ++scans;
+      }
+    });
+    const std::string out = co_await RunAll(std::move(sql));
+    const std::optional<TableDescriptor> after = co_await FindCommitted(name);
+    const bool is_rewritten = after.value().primary().id != before->primary().id;
+    co_return fmt::format("{}scans: {}{}\n", out, scans, is_rewritten ? ", rewritten" : "");
+  }
+
   Task<std::string> Fill(std::string name, std::string input) {
     const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "fill"});
     const std::optional<TableDescriptor> table = co_await Find(txn.get(), name);
@@ -180,9 +212,7 @@ class SchemaRunner final : public datadriven::Runner {
   }
 
   Task<std::string> DescribeTable(std::string name) {
-    const std::unique_ptr<kv::Txn> txn = db_.Begin({.label = "describe"});
-    const std::optional<TableDescriptor> table = co_await Find(txn.get(), name);
-    co_await txn->Rollback();
+    const std::optional<TableDescriptor> table = co_await FindCommitted(name);
     if (!table.has_value()) co_return "none\n";
     const auto names = [&table](const auto& ids) {
       std::vector<std::string> out;

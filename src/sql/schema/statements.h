@@ -192,16 +192,22 @@ Task<SqlStatus> TestRows(const TableDescriptor* table, BindCondition condition,
 Task<SqlStatus> FillIndexes(const TableDescriptor* from, const TableDescriptor* to,
                             std::vector<uint32_t> index_ids, std::function<SqlStatus(Row*)> map,
                             SchemaContext* context, bool calls = false);
-// Runs `scan` with the present names of objects, if `exprs` print or read a regclass or its kin.
-Task<SqlStatus> WithCurrentNames(ExprList exprs, Task<SqlStatus> scan, SchemaContext* context);
+// Calls `test`, which evaluates `exprs`, for each row.
+Task<SqlStatus> TestEachRow(const TableDescriptor* table, ExprList exprs,
+                            std::function<SqlStatus(Row*)> test, SchemaContext* context);
+// A superuser's session with steno.run_as_owner validates a table as its owner.
+Task<SqlStatus> RunAsValidator(const TableDescriptor* table, std::function<Task<SqlStatus>()> work,
+                               SchemaContext* context);
+// Runs `scan` with all that a statement would load to evaluate `exprs`: the catalog, the names of
+// objects, and the state of the nodes.
+Task<SqlStatus> WithLookups(ExprList exprs, Task<SqlStatus> scan, SchemaContext* context);
+// 55006 for a function that has changed the table's rows, or its definition, during such a scan.
+SqlError WrittenDuringRewrite(const TableDescriptor& table);
+SqlError AlteredDuringRewrite(const TableDescriptor& table);
 // 23502 for a column that is to be NOT NULL.
 SqlError ContainsNulls(const TableDescriptor& table, const ColumnDescriptor& column);
 // 23514 for a check that is to hold for the rows that are there.
 SqlError ViolatedBySomeRow(const std::string& check, const TableDescriptor& table);
-// 23502 if the column has a NULL somewhere, 23514 if a row violates the check.
-Task<SqlStatus> CheckNoNulls(const TableDescriptor* table, int ordinal, SchemaContext* context);
-Task<SqlStatus> CheckRows(const TableDescriptor* table, const ConstraintDescriptor* check,
-                          SchemaContext* context);
 
 // Writes the changed descriptor.
 void PutTable(TableDescriptor table, SchemaContext* context);

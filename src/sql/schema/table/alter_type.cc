@@ -15,15 +15,13 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
-#include "sql/plan/physical.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/index/inner_index.h"
 #include "sql/schema/table/field_users.h"
-#include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/schema/table/view_queries.h"
 #include "sql/types/errors.h"
@@ -34,11 +32,6 @@
 
 namespace steno::sql {
 namespace {
-
-struct Conversion {
-  int ordinal;
-  ExprPtr value;  // over rows as they were
-};
 
 // Whether every value of `from` is one of `to`, and is stored as the same bytes.
 bool IsWider(Type from, Type to) {
@@ -52,11 +45,60 @@ bool IsWider(Type from, Type to) {
   return !most.has_value() || (had.has_value() && *had <= *most);
 }
 
+bool IsAlwaysUtc(const TimeZone& zone) {
+  if (const auto* const fixed = std::get_if<FixedOffset>(&zone)) return fixed->east_s == 0;
+  const auto* const named = std::get_if<absl::TimeZone>(&zone);
+  absl::TimeZone::CivilTransition first;
+  return named != nullptr && named->At(absl::UnixEpoch()).offset == 0 &&
+         !named->NextTransition(absl::InfinitePast(), &first);
+}
+
+// Whether the cast returns each value as it is.
+bool IsIdentityCast(Type from, Type to, const FormatSettings& settings) {
+  using enum TypeId;
+  if (IsWider(from, to)) return true;
+  const auto is_timestamp = [](Type t) { return t.id == kTimestamp || t.id == kTimestampTz; };
+  const bool shifts_nothing =
+      is_timestamp(from) && is_timestamp(to) && IsAlwaysUtc(settings.time_zone);
+  if (from.id != to.id && !shifts_nothing) return false;
+  if (to.id == kNumeric) {
+    const std::optional<PrecisionScale> had = PrecisionScaleOf(from);
+    const std::optional<PrecisionScale> most = PrecisionScaleOf(to);
+    return !most.has_value() ||
+           (had.has_value() && had->scale == most->scale && had->precision <= most->precision);
+  }
+  const auto fields = [](Type t) { return t.typmod < 0 ? kIntervalFullRange : t.typmod >> 16; };
+  const bool keeps_fields =
+      to.id == kInterval && (fields(to) == kIntervalFullRange || fields(to) == fields(from));
+  if (!keeps_fields && !is_timestamp(to) && to.id != kTime && to.id != kTimeTz) return false;
+  return TimePrecisionOf(from).value_or(kTimePrecisionMax) <=
+         TimePrecisionOf(to).value_or(kTimePrecisionMax);
+}
+
 // Whether the expression gives the column as it is stored.
-bool KeepsBytes(const Expr& value, int ordinal) {
+bool KeepsBytes(const Expr& value, int ordinal, const FormatSettings& settings) {
   if (value.kind == ExprKind::kColumn) return value.index == ordinal;
-  return value.kind == ExprKind::kCast && IsWider(value.args[0]->type, value.type) &&
-         KeepsBytes(*value.args[0], ordinal);
+  return value.kind == ExprKind::kCast &&
+         IsIdentityCast(value.args[0]->type, value.type, settings) &&
+         KeepsBytes(*value.args[0], ordinal, settings);
+}
+
+SqlStatus SetColumnType(const AlterAction& action, ColumnDescriptor* column,
+                        const SchemaContext& context) {
+  ast::ColumnDef definition;
+  definition.name = column->name;
+  RETURN_IF_ERROR(CheckDefinition(definition));
+  TypePtr domain;
+  ASSIGN_OR_RETURN(column->type, BindType(action.column.type, context.view, &domain));
+  column->domain = domain == nullptr ? 0 : domain->id;
+  column->collation_version.clear();
+  RETURN_IF_ERROR(SetCollation(action.column.collation, column, context));
+  return CheckColumnType(*column);
+}
+
+SqlError AlteredTwice(const std::string& column) {
+  return errors::FeatureNotSupported(
+      fmt::format("cannot alter type of column \"{}\" twice", column));
 }
 
 SqlResult<bool> DeclaresC(const ColumnDescriptor& column, CatalogView* view) {
@@ -70,39 +112,22 @@ SqlResult<bool> DeclaresC(const ColumnDescriptor& column, CatalogView* view) {
 class TypeChange {
  public:
   TypeChange(TableDescriptor* table, SchemaContext* context)
-      : before_(*table), table_(*table), context_(*context) {}
+      : before_(*table), table_(*table), context_(*context), work_(OpenTable(*table, context)) {}
 
   SqlStatus Add(const AlterAction& action) {
     ASSIGN_OR_RETURN(const int ordinal, OrdinalOf(before_, action.name));
     ColumnDescriptor& column = table_.columns[static_cast<size_t>(ordinal)];
-    if (Changes(column.id)) {
-      return errors::FeatureNotSupported(
-          fmt::format("cannot alter type of column \"{}\" twice", column.name));
+    if (Changes(column.id)) return AlteredTwice(column.name);
+    if (action.type == AlterAction::Type::kSetExpression) {
+      RETURN_IF_ERROR(SetExpression(action, &column));
+    } else {
+      RETURN_IF_ERROR(SetColumnType(action, &column, context_));
+      if (column.computed) RETURN_IF_ERROR(CheckGeneratedConversion(action, column));
+      RETURN_IF_ERROR(ChangeDefault(&column));
     }
-    if (action.type == AlterAction::Type::kSetExpression) return SetExpression(action, ordinal);
-    ast::ColumnDef definition;
-    definition.name = column.name;
-    RETURN_IF_ERROR(CheckDefinition(definition));
-    TypePtr domain;
-    ASSIGN_OR_RETURN(column.type, BindType(action.column.type, context_.view, &domain));
-    column.domain = domain == nullptr ? 0 : domain->id;
-    const std::string version = std::exchange(column.collation_version, std::string());
-    RETURN_IF_ERROR(SetCollation(action.column.collation, &column, context_));
-    RETURN_IF_ERROR(CheckColumnType(column));
-    old_keys_ = old_keys_ || version != CollationVersion(CollationOf(column.type.id));
-    ASSIGN_OR_RETURN(ExprPtr value, BindConversion(action.expr.get(), before_, ordinal, column.type,
-                                                   *context_.eval->settings, context_.view));
-    if (column.computed) {
-      ASSIGN_OR_RETURN(value, ConvertGenerated(action, ordinal, std::move(value)));
-    }
-    // What depends on no row fails without one, and before all else.
-    const bool constant =
-        VolatilityOf(*value) == Volatility::kImmutable &&
-        !AnyNode(*value, [](const Expr& node) { return node.kind == ExprKind::kColumn; });
-    if (constant) RETURN_IF_ERROR(EvaluateConstant(*value, *context_.eval));
-    RETURN_IF_ERROR(ChangeDefault(&column));
+    if (action.type == AlterAction::Type::kSetExpression || column.is_virtual)
+      work_.values.erase(column.id);  // so that it is generated again
     column_ids_.push_back(column.id);
-    conversions_.push_back({ordinal, std::move(value)});
     return {};
   }
 
@@ -110,7 +135,6 @@ class TypeChange {
   // looked up.
   SqlStatus ChangeDependents(const TableDescriptor& changed) {
     table_ = changed;
-    checks_.clear();
     RETURN_IF_ERROR(ChangeComputed());
     for (const ColumnDescriptor& column : table_.columns) {
       if (Changes(column.id)) RETURN_IF_ERROR(CheckIndexesOver(table_, column));
@@ -128,7 +152,6 @@ class TypeChange {
       if (!bound.has_value()) return std::move(bound).error().At(0);
       RETURN_IF_ERROR(CheckKeepsCase(**bound));
       constraint.check_expr = StoredText(WithRowLists(*bound, table_));
-      if (constraint.validated) checks_.push_back({constraint.name, *std::move(bound)});
     }
     return {};
   }
@@ -146,116 +169,85 @@ class TypeChange {
                                                 &context_);
   }
 
-  bool Rewrites() const {
-    return computed_ || old_keys_ || std::ranges::any_of(conversions_, [this](const Conversion& c) {
-             return !KeepsBytes(*c.value, c.ordinal) || !KeepsKeys(c.ordinal);
-           });
-  }
-
-  Task<SqlStatus> Rewrite() {
-    std::function<SqlStatus(Row*)> map = [this](Row* row) { return Convert(row); };
-    const bool calls =
-        std::ranges::any_of(conversions_,
-                            [](const Conversion& c) { return CallsRoutines(*c.value); }) ||
-        std::ranges::any_of(checks_,
-                            [](const CheckConstraint& c) { return CallsRoutines(*c.predicate); });
-    ExprList exprs;
-    for (const Conversion& conversion : conversions_) exprs.push_back(conversion.value);
-    for (const CheckConstraint& check : checks_) exprs.push_back(check.predicate);
-    Task<SqlStatus> rewrite = RewriteTable(&before_, &table_, std::move(map), &context_, calls);
-    co_return co_await WithCurrentNames(std::move(exprs), std::move(rewrite), &context_);
-  }
-
-  // Rows that were apart may be in each other's way with their new values.
-  Task<SqlStatus> CheckExclusions() {
-    for (const ConstraintDescriptor& constraint : table_.constraints) {
-      const bool excludes = constraint.kind == ConstraintDescriptor::Kind::kExclusion;
-      if (!excludes && !constraint.is_deferrable_key()) continue;
-      if (!computed_ && !ChangesAny(constraint.column_ids)) continue;
-      SqlStatus checked = co_await CheckExclusion(&constraint, &table_, &context_);
-      CO_RETURN_IF_ERROR(checked);
+  void NoteWork() {
+    const bool keeps_values =
+        std::ranges::all_of(column_ids_, [this](uint32_t id) { return KeepsValues(id); });
+    const bool keeps_keys =
+        std::ranges::all_of(column_ids_, [this](uint32_t id) { return KeepsKeys(id); });
+    work_.rewrites |= computed_ || !keeps_values || !keeps_keys;
+    work_.changed_columns.insert(column_ids_.begin(), column_ids_.end());
+    // With another type, a check has other operators.
+    const auto may_differ = [this](uint32_t id) {
+      const Type from = ColumnIn(before_, id).type;
+      const Type to = ColumnIn(table_, id).type;
+      return Changes(id) && (!KeepsValues(id) || (from.id != to.id && !IsWider(from, to)));
+    };
+    for (const ConstraintDescriptor& check : table_.constraints) {
+      if (check.kind != ConstraintDescriptor::Kind::kCheck) continue;
+      if (std::ranges::any_of(check.column_ids, may_differ)) work_.changed_checks.insert(check.oid);
     }
-    co_return SqlStatus();
-  }
-
-  // The types of foreign keys, and where rows have changed, what they refer to.
-  Task<SqlStatus> CheckReferences(bool rewritten) {
-    std::vector<DescriptorId> own;
-    for (const ConstraintDescriptor& constraint : table_.constraints) {
-      if (constraint.kind != ConstraintDescriptor::Kind::kForeignKey) continue;
-      const bool self = constraint.referenced_table == table_.id;
-      if (!ChangesAny(constraint.column_ids) &&
-          !(self && ChangesAny(constraint.referenced_column_ids))) {
-        continue;
-      }
-      TableDescriptor parent = table_;
-      if (!self) {
-        CO_ASSIGN_OR_RETURN(parent, co_await LockTable(constraint.referenced_table, &context_));
-      }
-      CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, table_, parent));
-      if (rewritten && constraint.validated) own.push_back(constraint.oid);
-    }
-    // Checks find the other table in the catalog, which may be this one.
-    PutTable(table_, &context_);
-    for (const DescriptorId oid : own) {
-      SqlStatus checked = co_await CheckForeignKey(&table_, oid, &context_);
-      CO_RETURN_IF_ERROR(checked);
-    }
-    co_return co_await CheckChildren(rewritten);
   }
 
  private:
   bool Changes(uint32_t column_id) const { return std::ranges::count(column_ids_, column_id) > 0; }
-  bool ChangesAny(const std::vector<uint32_t>& ids) const {
-    return std::ranges::any_of(ids, [&](uint32_t id) { return Changes(id); });
+  static const ColumnDescriptor& ColumnIn(const TableDescriptor& table, uint32_t id) {
+    return table.columns[static_cast<size_t>(table.OrdinalOf(id))];
+  }
+
+  bool KeepsValues(uint32_t id) const {
+    const auto value = work_.values.find(id);
+    return value != work_.values.end() &&
+           KeepsBytes(*value->second, work_.stored.OrdinalOf(id), *context_.eval->settings);
   }
 
   // A key leaves out the scale of a numeric(p, s) and the blanks of a char(n), which the reader
   // takes from the type. So the keys change even if the new type needs no cast.
-  bool KeepsKeys(int ordinal) const {
-    const ColumnDescriptor& column = before_.columns[static_cast<size_t>(ordinal)];
-    const Type to = table_.columns[static_cast<size_t>(ordinal)].type;
-    if (IsWider(column.type, to) || !KeyMayLose(column.type)) return true;
+  bool KeepsKeys(uint32_t id) const {
+    const ColumnDescriptor& column = ColumnIn(before_, id);
+    const Type to = ColumnIn(table_, id).type;
+    if (column.collation_version != CollationVersion(CollationOf(to.id))) return false;
+    const bool keeps_modifier = to.id == TypeId::kInterval ||
+                                (to.id == TypeId::kNumeric && PrecisionScaleOf(to).has_value());
+    if (IsWider(column.type, to) || keeps_modifier || !KeyMayLose(column.type)) return true;
     return std::ranges::none_of(before_.indexes, [&](const IndexDescriptor& index) {
       return std::ranges::count(index.columns, column.id, &IndexColumn::column_id) > 0;
     });
   }
 
-  SqlStatus SetExpression(const AlterAction& action, int ordinal) {
-    ColumnDescriptor& column = table_.columns[static_cast<size_t>(ordinal)];
-    if (!column.computed) {
+  SqlStatus SetExpression(const AlterAction& action, ColumnDescriptor* column) const {
+    if (!column->computed) {
       return errors::Make(sqlstate::kObjectNotInPrerequisiteState,
                           fmt::format("column \"{}\" of relation \"{}\" is not a generated column",
-                                      column.name, table_.name));
+                                      column->name, table_.name));
     }
-    ASSIGN_OR_RETURN(ExprPtr value,
-                     BindComputation(*action.expr, Computation::kColumn, before_,
-                                     *context_.eval->settings, &column, context_.view));
-    column.has_old_patterns = false;
-    column_ids_.push_back(column.id);
-    conversions_.push_back({ordinal, std::move(value)});
+    RETURN_IF_ERROR(BindComputation(*action.expr, Computation::kColumn, before_,
+                                    *context_.eval->settings, column, context_.view));
+    column->has_old_patterns = false;
     return {};
   }
 
-  // Returns the new values of a generated column, which must agree with its expression.
-  SqlResult<ExprPtr> ConvertGenerated(const AlterAction& action, int ordinal, ExprPtr value) const {
-    const Expr* source = value.get();
+  // The new values of a generated column must agree with its expression.
+  SqlStatus CheckGeneratedConversion(const AlterAction& action,
+                                     const ColumnDescriptor& column) const {
+    const Expr* source = work_.values.at(column.id).get();
     while (source->kind == ExprKind::kCast) source = source->args[0].get();
-    if (action.expr != nullptr && (source->kind != ExprKind::kColumn || source->index != ordinal))
+    const bool is_own =
+        source->kind == ExprKind::kColumn && source->index == work_.stored.OrdinalOf(column.id);
+    if (action.expr != nullptr && !is_own)
       return errors::Make("42611", "cannot specify USING when altering type of generated column");
-    const ColumnDescriptor& column = table_.columns[static_cast<size_t>(ordinal)];
-    ASSIGN_OR_RETURN(ExprPtr computed, ComputationOf(column, before_, context_.view));
-    return column.is_virtual ? computed : value;
+    RETURN_IF_ERROR(ComputationOf(column, before_, context_.view));
+    return {};
   }
 
   // Stored text does not see a column's "C" (ADR 43), so it would miss a change to or from that.
   SqlStatus CheckKeepsCase(const Expr& stored) const {
-    for (const Conversion& conversion : conversions_) {
-      const auto place = static_cast<size_t>(conversion.ordinal);
+    for (const uint32_t id : column_ids_) {
+      const int ordinal = table_.OrdinalOf(id);
+      const auto place = static_cast<size_t>(ordinal);
       ASSIGN_OR_RETURN(const bool was_c, DeclaresC(before_.columns[place], context_.view));
       ASSIGN_OR_RETURN(const bool is_c, DeclaresC(table_.columns[place], context_.view));
       const auto is_column = [&](const Expr& node) {
-        return node.kind == ExprKind::kColumn && node.index == conversion.ordinal;
+        return node.kind == ExprKind::kColumn && node.index == ordinal;
       };
       const auto depends = [&](const Expr& node) {
         return MayDifferUnderC(node) && AnyNode(node, is_column);
@@ -329,50 +321,12 @@ class TypeChange {
     return {};
   }
 
-  SqlStatus Convert(Row* row) const {
-    std::vector<Datum> values;
-    for (const Conversion& conversion : conversions_) {
-      ASSIGN_OR_RETURN(Datum value, EvaluateOn(*conversion.value, *row, *context_.eval));
-      const ColumnDescriptor& column = table_.columns[static_cast<size_t>(conversion.ordinal)];
-      if (column.not_null && value.is_null()) return ContainsNulls(table_, column);
-      values.push_back(std::move(value));
-    }
-    for (size_t i = 0; i < values.size(); ++i) {
-      (*row)[static_cast<size_t>(conversions_[i].ordinal)] = std::move(values[i]);
-    }
-    for (const CheckConstraint& check : checks_) {
-      ASSIGN_OR_RETURN(const Datum holds, EvaluateOn(*check.predicate, *row, *context_.eval));
-      if (!holds.is_null() && !holds.as_bool()) return ViolatedBySomeRow(check.name, table_);
-    }
-    return {};
-  }
-
-  Task<SqlStatus> CheckChildren(bool rewritten) {
-    for (const DescriptorId id : table_.referencing_tables) {
-      if (id == table_.id) continue;
-      CO_ASSIGN_OR_RETURN(const TableDescriptor child, co_await LockTable(id, &context_));
-      for (const ConstraintDescriptor& constraint : child.constraints) {
-        const bool foreign = constraint.kind == ConstraintDescriptor::Kind::kForeignKey;
-        if (!foreign || constraint.referenced_table != table_.id) continue;
-        if (!ChangesAny(constraint.referenced_column_ids)) continue;
-        CO_RETURN_IF_ERROR(CheckReferenceTypes(constraint, child, table_));
-        // Partitions still have their old rows: ALTER TABLE checks once it has rewritten them.
-        if (!rewritten || !constraint.validated || table_.is_partitioned()) continue;
-        SqlStatus checked = co_await CheckForeignKey(&child, constraint.oid, &context_);
-        CO_RETURN_IF_ERROR(checked);
-      }
-    }
-    co_return SqlStatus();
-  }
-
   const TableDescriptor before_;
   TableDescriptor& table_;
   SchemaContext& context_;
+  TableWork& work_;
   std::vector<uint32_t> column_ids_;
-  std::vector<Conversion> conversions_;
-  std::vector<CheckConstraint> checks_;
   bool computed_ = false;  // what indexes compute has changed
-  bool old_keys_ = false;  // they are by other rules, or by another version of them
 };
 
 // The columns of views have types of their own, which come from the table's.
@@ -422,6 +376,25 @@ Task<SqlStatus> ChangeIdentity(const AlterAction* action, const TableDescriptor*
 
 }  // namespace
 
+Task<SqlStatus> BindTypeConversion(const AlterAction* action, const TableDescriptor* table,
+                                   SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(const int ordinal, OrdinalOf(*table, action->name));
+  ColumnDescriptor column = table->columns[static_cast<size_t>(ordinal)];
+  ExprPtr value;
+  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
+    RETURN_IF_ERROR(SetColumnType(*action, &column, *context));
+    ASSIGN_OR_RETURN(value, BindConversion(action->expr.get(), *table, ordinal, column.type,
+                                           *context->eval->settings, context->view));
+    // What depends on no row fails without one, and before all else.
+    if (VolatilityOf(*value) == Volatility::kImmutable && IsRowIndependent(*value))
+      RETURN_IF_ERROR(EvaluateConstant(*value, *context->eval));
+    return {};
+  };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(bind), context));
+  if (OpenTable(*table, context).values.emplace(column.id, value).second) co_return SqlStatus();
+  co_return AlteredTwice(column.name);
+}
+
 Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescriptor* table,
                             SchemaContext* context) {
   TypeChange change(table, context);
@@ -451,17 +424,8 @@ Task<SqlStatus> ChangeTypes(std::vector<const AlterAction*> actions, TableDescri
   std::function<SqlStatus()> follow = [&] { return change.ChangeDependents(changed); };
   SqlStatus followed = co_await BindNames(std::move(follow), context);
   CO_RETURN_IF_ERROR(followed);
-  const bool rewrites = change.Rewrites();
-  if (rewrites) {
-    SqlStatus written = co_await change.Rewrite();
-    CO_RETURN_IF_ERROR(written);
-    SqlStatus apart = co_await change.CheckExclusions();
-    CO_RETURN_IF_ERROR(apart);
-  }
-  for (const AlterAction* action : actions) {
-    CO_RETURN_IF_ERROR(co_await CheckDomainOf(table, table->FindColumn(action->name)->id, context));
-  }
-  co_return co_await change.CheckReferences(rewrites);
+  change.NoteWork();
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

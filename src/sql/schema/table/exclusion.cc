@@ -145,7 +145,6 @@ Task<SqlStatus> CheckExclusion(const ConstraintDescriptor* constraint, const Tab
 
 Task<SqlStatus> AddExclusionConstraint(const ast::Constraint* constraint, TableDescriptor* table,
                                        SchemaContext* context) {
-  const TableDescriptor before = *table;
   std::vector<std::string> names;
   SqlStatus added = co_await AddExclusion(constraint, table, &names, context);
   CO_RETURN_IF_ERROR(added);
@@ -157,11 +156,7 @@ Task<SqlStatus> AddExclusionConstraint(const ast::Constraint* constraint, TableD
   PutNamespaceEntry(context->txn, table->schema_id, index.name,
                     {NamespaceEntry::Kind::kIndex, table->id, index.oid});
   context->changes->AddIndex(table->key_id(), oid);
-  std::vector<uint32_t> ids = {oid};
-  std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
-  SqlStatus filled = co_await FillIndexes(&before, table, std::move(ids), std::move(same), context);
-  CO_RETURN_IF_ERROR(filled);
-  co_return co_await CheckExclusion(&made, table, context);
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

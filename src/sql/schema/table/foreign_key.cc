@@ -11,6 +11,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/exec/write/foreign_keys/references.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/index/outdated_keys.h"
 #include "sql/schema/table/partitions.h"
@@ -59,7 +60,7 @@ const ColumnDescriptor& ColumnOf(const TableDescriptor& table, uint32_t id) {
 }
 
 // Whether equal values of both have equal keys.
-bool SameKeys(TypeId a, TypeId b) {
+bool HaveEqualKeys(TypeId a, TypeId b) {
   const auto text = [](TypeId type) { return type == TypeId::kText || type == TypeId::kVarchar; };
   return a == b || (IsInteger(a) && IsInteger(b)) || (text(a) && text(b));
 }
@@ -209,9 +210,9 @@ SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& 
   for (size_t i = 0; i < made.column_ids.size(); ++i) {
     const ColumnDescriptor& own = ColumnOf(child, made.column_ids[i]);
     const ColumnDescriptor& referenced = ColumnOf(parent, made.referenced_column_ids[i]);
-    if (SameKeys(own.type.id, referenced.type.id)) continue;
+    if (HaveEqualKeys(own.type.id, referenced.type.id)) continue;
     if (IsInteger(own.type.id) && referenced.type.id == TypeId::kNumeric) continue;
-    if (SameKeys(Uncollated(own.type.id), Uncollated(referenced.type.id))) {
+    if (HaveEqualKeys(Uncollated(own.type.id), Uncollated(referenced.type.id))) {
       return Unsupported("a foreign key between columns of different collations");
     }
     const std::optional<Cast> cast = FindCast(own.type.id, referenced.type.id);
@@ -338,7 +339,8 @@ Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescrip
     context->changes->DropIndex(table->key_id(), index.id);
   // Only a table that the catalog does not have yet is certain to have no rows.
   const bool is_new = before == nullptr && !context->relations.contains(table->id);
-  if (is_new || added.empty()) co_return SqlStatus();
+  const bool is_open = WorkOfOpenTable(table->id, *context) != nullptr;
+  if (is_new || is_open || added.empty()) co_return SqlStatus();
   if (before == nullptr) before = table;
   std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
   co_return co_await FillIndexes(before, table, std::move(added), std::move(same), context);

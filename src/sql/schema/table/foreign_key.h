@@ -26,7 +26,8 @@ bool AddReferencingTable(DescriptorId child, TableDescriptor* parent);
 SqlStatus CheckReferenceTypes(const ConstraintDescriptor& made, const TableDescriptor& child,
                               const TableDescriptor& parent);
 // Makes the hidden indexes that foreign keys of the table want, and drops those that none does.
-// `before`: the table as its rows are now; null: it has none.
+// `before`: the table as its rows are now; null: it has none. Those of an open table are filled
+// later (alter/row_work.h).
 Task<SqlStatus> KeepReferenceIndexes(const TableDescriptor* before, TableDescriptor* table,
                                      SchemaContext* context);
 // 23503 where a row refers to nothing.

@@ -10,7 +10,6 @@
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/table_stats.h"
 #include "sql/catalog/temporary.h"
-#include "sql/schema/alter_table.h"
 #include "sql/schema/database/streaming.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/schema/tablespace/resolve.h"
@@ -19,7 +18,6 @@
 namespace steno::sql {
 namespace {
 
-// REQUIRES: both have the same indexes, in the same order.
 Task<kv::KvResult<bool>> CopyStatistics(const TableDescriptor* before, const TableDescriptor* after,
                                         kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(const kv::GetResult stored,
@@ -29,7 +27,8 @@ Task<kv::KvResult<bool>> CopyStatistics(const TableDescriptor* before, const Tab
   for (TableStats::Index& index : stats->indexes) {
     const auto old = std::ranges::find(before->indexes, index.id, &IndexDescriptor::id);
     if (old == before->indexes.end()) continue;
-    index.id = after->indexes[static_cast<size_t>(old - before->indexes.begin())].id;
+    const auto moved = std::ranges::find(after->indexes, old->oid, &IndexDescriptor::oid);
+    if (moved != after->indexes.end()) index.id = moved->id;
   }
   CO_ASSIGN_OR_RETURN(const kv::GetResult values,
                       co_await txn->Get(ValueStatsKey(before->key_id()), {}));
@@ -78,13 +77,13 @@ Task<SqlStatus> SetTablespaceOfTable(std::string name, TableDescriptor* table,
                     errors::Make("00000", "TABLESPACE has no effect on a temporary table"));
     co_return SqlStatus();
   }
-  const TableDescriptor before = *table;
   table->tablespace = to;
-  if (!table->is_partitioned()) {
-    std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
-    CO_RETURN_IF_ERROR(co_await RewriteTable(&before, table, std::move(same), context));
-  }
-  CO_RETURN_IF_ERROR(co_await MoveStatistics(&before, table, context));
+  co_return SqlStatus();
+}
+
+Task<SqlStatus> FinishMove(const TableDescriptor* before, TableDescriptor* table,
+                           SchemaContext* context) {
+  CO_RETURN_IF_ERROR(co_await MoveStatistics(before, table, context));
   CO_RETURN_IF_ERROR(co_await RemarkMovedTable(table, context));
   // Last, because nextval() waits from here on.
   co_return co_await MoveOwnedSequences(table, context);

@@ -11,9 +11,12 @@
 
 namespace steno::sql {
 
-// Moves the rows, indexes, statistics and owned sequences. The partitions of a partitioned table
-// stay where they are. The caller has locked the table, and writes *table.
+// The action, on an open table (alter/row_work.h). The partitions of a partitioned table stay where
+// they are.
 Task<SqlStatus> SetTablespaceOfTable(std::string name, TableDescriptor* table,
                                      SchemaContext* context);
+// Moves the statistics and owned sequences, once the rows have moved. The caller writes *table.
+Task<SqlStatus> FinishMove(const TableDescriptor* before, TableDescriptor* table,
+                           SchemaContext* context);
 
 }  // namespace steno::sql

@@ -8,6 +8,7 @@
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/table_like.h"
@@ -124,12 +125,17 @@ Task<SqlResult<bool>> TakeWholeRows(const TableDescriptor* parent, TableDescript
 class Heir {
  public:
   // `is_new`: it also gets the indexes that were made ON ONLY the parent.
-  Heir(const TableDescriptor* parent, TableDescriptor* table, bool is_new, SchemaContext* context)
-      : parent_(*parent), table_(*table), is_new_(is_new), context_(*context) {}
+  Heir(const TableDescriptor* parent, TableDescriptor* table, bool is_new,
+       ast::DropBehavior behavior, SchemaContext* context)
+      : parent_(*parent),
+        table_(*table),
+        is_new_(is_new),
+        behavior_(behavior),
+        context_(*context) {}
 
   Task<SqlStatus> Run() {
     SqlStatus done = co_await DropOrphans();
-    if (done.has_value()) done = co_await TakeNotNull();
+    TakeNotNull();
     for (const IndexDescriptor& index : parent_.indexes) {
       if (done.has_value()) done = co_await TakeIndex(&index);
     }
@@ -157,7 +163,7 @@ class Heir {
     for (ConstraintDescriptor& constraint : table_.constraints) {
       if (!IsOrphan(constraint, parent_.constraints)) continue;
       constraint.inherited_from = 0;
-      drops.emplace_back().name = constraint.name;
+      drops.push_back({.name = constraint.name, .behavior = behavior_});
     }
     for (const AlterAction& drop : drops) {
       SqlStatus dropped = co_await DropConstraint(&drop, &table_, &context_);
@@ -166,7 +172,7 @@ class Heir {
     for (const std::string& name : indexes) {
       const IndexDescriptor* const index = table_.FindIndex(std::string_view(name));
       if (index == nullptr) continue;  // it went with its constraint
-      AlterAction drop;
+      AlterAction drop = {.behavior = behavior_};
       const ConstraintDescriptor* const key = ConstraintOfIndex(table_, *index);
       if (key != nullptr) drop.name = key->name;
       SqlStatus dropped =
@@ -177,17 +183,13 @@ class Heir {
     co_return SqlStatus();
   }
 
-  Task<SqlStatus> TakeNotNull() {
-    for (size_t i = 0; i < table_.columns.size(); ++i) {
-      ColumnDescriptor& column = table_.columns[i];
+  void TakeNotNull() {
+    for (ColumnDescriptor& column : table_.columns) {
       const ColumnDescriptor* const above = parent_.FindColumn(column.name);
       if (column.hidden || column.not_null || above == nullptr || !above->not_null) continue;
-      SqlStatus full = co_await CheckNoNulls(&table_, static_cast<int>(i), &context_);
-      CO_RETURN_IF_ERROR(full);
       column.not_null = true;
       column.not_null_name = above->not_null_name;
     }
-    co_return SqlStatus();
   }
 
   Task<SqlStatus> TakeIndex(const IndexDescriptor* index) {
@@ -226,7 +228,6 @@ class Heir {
   }
 
   Task<SqlStatus> AddIndex(const IndexDescriptor* from) {
-    const TableDescriptor before = table_;
     NameParts parts = {table_.name, "", "idx"};
     IndexDescriptor index = CopyIndex(parent_, *from, &table_, &parts.columns);
     const std::vector<std::string> none;
@@ -237,10 +238,8 @@ class Heir {
     PutNamespaceEntry(context_.txn, table_.schema_id, index.name,
                       {NamespaceEntry::Kind::kIndex, table_.id, index.oid});
     context_.changes->AddIndex(table_.key_id(), index.id);
-    std::vector<uint32_t> ids = {index.id};
     table_.indexes.push_back(std::move(index));
-    std::function<SqlStatus(Row*)> same = [](Row*) { return SqlStatus(); };
-    co_return co_await FillIndexes(&before, &table_, std::move(ids), std::move(same), &context_);
+    co_return SqlStatus();
   }
 
   // A check or a foreign key.
@@ -255,24 +254,19 @@ class Heir {
     } else if (wanted.kind == ConstraintDescriptor::Kind::kForeignKey) {
       wanted.name = own->name;
     }
-    const bool is_checked = own != nullptr && own->validated &&
-                            !DiffersOnlyInWholeRows(own->check_expr, wanted.check_expr);
-    if (own != nullptr) {
-      wanted.oid = own->oid;
-      wanted.validated = wanted.validated || is_checked;
-      *own = wanted;
-    } else {
+    if (own == nullptr) {
       CO_ASSIGN_OR_RETURN(wanted.oid, co_await AllocateDescriptorIds(context_.db, 1));
-      const TableDescriptor before = table_;
       table_.constraints.push_back(wanted);
-      SqlStatus linked = co_await LinkReference(&before, wanted.referenced_table);
-      CO_RETURN_IF_ERROR(linked);
+      co_return co_await LinkReference(wanted.referenced_table);
     }
-    if (is_checked || !wanted.validated) co_return SqlStatus();
-    if (wanted.referenced_table == 0) co_return co_await CheckRows(&table_, &wanted, &context_);
-    // The key may refer to a table that this one is a partition of.
-    PutTable(table_, &context_);
-    co_return co_await CheckForeignKey(&table_, wanted.oid, &context_);
+    wanted.oid = own->oid;
+    if (DiffersOnlyInWholeRows(own->check_expr, wanted.check_expr)) {
+      OpenTable(table_, &context_).changed_checks.insert(own->oid);
+    } else {
+      wanted.validated |= own->validated;
+    }
+    *own = wanted;
+    co_return SqlStatus();
   }
 
   // Returns the partition's own constraint that says the same, or null. May rename *wanted.
@@ -305,7 +299,7 @@ class Heir {
     return static_cast<ConstraintDescriptor*>(nullptr);
   }
 
-  Task<SqlStatus> LinkReference(const TableDescriptor* before, DescriptorId referenced_id) {
+  Task<SqlStatus> LinkReference(DescriptorId referenced_id) {
     if (referenced_id == 0) co_return SqlStatus();
     if (referenced_id == table_.id) {
       AddReferencingTable(table_.id, &table_);
@@ -313,7 +307,7 @@ class Heir {
       CO_ASSIGN_OR_RETURN(TableDescriptor referenced, co_await LockTable(referenced_id, &context_));
       if (AddReferencingTable(table_.id, &referenced)) PutTable(std::move(referenced), &context_);
     }
-    co_return co_await KeepReferenceIndexes(before, &table_, &context_);
+    co_return co_await KeepReferenceIndexes(&table_, &table_, &context_);
   }
 
   Task<SqlStatus> TakeTrigger(const TriggerDescriptor* from) {
@@ -345,6 +339,7 @@ class Heir {
   const TableDescriptor& parent_;
   TableDescriptor& table_;
   const bool is_new_;
+  const ast::DropBehavior behavior_;
   SchemaContext& context_;
 };
 
@@ -418,6 +413,7 @@ Task<SqlStatus> ChangePartitions(const TableDescriptor* parent, const PartitionC
   for (const Partition& partition : parent->partitioning.partitions) {
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(partition.id, context));
     CO_RETURN_IF_ERROR(CheckNotInUse(table, "ALTER TABLE", *context));
+    if (context->row_work != nullptr) OpenTable(table, context);
     const TableDescriptor before = table;
     SqlStatus done = co_await (*change)(parent, &table);
     CO_RETURN_IF_ERROR(done);
@@ -429,17 +425,20 @@ Task<SqlStatus> ChangePartitions(const TableDescriptor* parent, const PartitionC
 }
 
 Task<SqlStatus> SyncPartitions(DescriptorId parent_id, SchemaContext* context,
-                               DescriptorId attached) {
+                               DescriptorId attached, ast::DropBehavior behavior) {
   CO_ASSIGN_OR_RETURN(TableDescriptor parent, co_await LockTable(parent_id, context));
   CO_RETURN_IF_ERROR(CheckPartitionedKeys(parent));
   std::erase_if(parent.partitioning.partitions,
                 [&](const Partition& p) { return attached != 0 && p.id != attached; });
   const PartitionChange inherit = [&](const TableDescriptor* above,
                                       TableDescriptor* table) -> Task<SqlStatus> {
-    Heir heir(above, table, /*is_new=*/table->id == attached, context);
+    Heir heir(above, table, /*is_new=*/table->id == attached, behavior, context);
     co_return co_await heir.Run();
   };
-  co_return co_await ChangePartitions(&parent, &inherit, context);
+  std::function<Task<SqlStatus>()> sync = [&] {
+    return ChangePartitions(&parent, &inherit, context);
+  };
+  co_return co_await WithRowWork(std::move(sync), context);
 }
 
 Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,

@@ -8,7 +8,7 @@
 #include "sql/binder/change/partitions.h"
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/temporary.h"
-#include "sql/exec/write/partition_writer.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/routine/routines.h"
 #include "sql/schema/scoped_view.h"
@@ -73,31 +73,14 @@ SqlStatus CheckFits(const TableDescriptor& parent, const TableDescriptor& table)
   return {};
 }
 
-// 23514 if a row in or below the table is outside of its bounds.
-Task<SqlStatus> CheckRowsInBounds(DescriptorId id, bool is_default, SchemaContext* context) {
+// The rows in and below the table are to be tested against their bounds.
+Task<SqlStatus> NoteNewBounds(DescriptorId id, TableWork::Bounds bounds, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const TableDescriptor table, co_await LockTable(id, context));
+  OpenTable(table, context).bounds = bounds;
   for (const Partition& partition : table.partitioning.partitions) {
-    SqlStatus checked = co_await CheckRowsInBounds(partition.id, is_default, context);
-    CO_RETURN_IF_ERROR(checked);
+    CO_RETURN_IF_ERROR(co_await NoteNewBounds(partition.id, bounds, context));
   }
-  if (table.is_partitioned()) co_return SqlStatus();
-  std::vector<PartitionCheck> bounds;
-  std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(bounds, PartitionChecksOf(table, context->view));
-    return {};
-  };
-  SqlStatus bound = co_await BindAnew(std::move(bind), context);
-  CO_RETURN_IF_ERROR(bound);
-  std::function<SqlStatus(Row)> test = [&](const Row& row) -> SqlStatus {
-    ASSIGN_OR_RETURN(const bool inside, IsInBounds(bounds, row, *context->eval));
-    if (inside) return {};
-    return errors::Make(sqlstate::kCheckViolation,
-                        is_default ? "updated partition constraint for default partition \"" +
-                                         table.name + "\" would be violated by some row"
-                                   : "partition constraint of relation \"" + table.name +
-                                         "\" is violated by some row");
-  };
-  co_return co_await ForEachRow(&table, context, std::move(test));
+  co_return SqlStatus();
 }
 
 Task<SqlStatus> RefuseOverlap(const TableDescriptor* parent, const Partition* added,
@@ -137,12 +120,15 @@ Task<SqlStatus> Link(TableDescriptor parent, TableDescriptor table,
   const Partition last = parent.partitioning.partitions.back();
   PutTable(std::move(parent), context);
   PutTable(std::move(table), context);
-  done = co_await CheckRowsInBounds(id, /*is_default=*/false, context);
-  if (done.has_value() && last.is_default && last.id != id) {
-    done = co_await CheckRowsInBounds(last.id, /*is_default=*/true, context);
-  }
-  CO_RETURN_IF_ERROR(done);
-  co_return co_await SyncPartitions(parent_id, context, id);
+  std::function<Task<SqlStatus>()> adopt = [&]() -> Task<SqlStatus> {
+    TableWork::Bounds bounds = {.parent = parent_id};
+    CO_RETURN_IF_ERROR(co_await NoteNewBounds(id, bounds, context));
+    bounds.sibling = id;
+    if (last.is_default && last.id != id)
+      CO_RETURN_IF_ERROR(co_await NoteNewBounds(last.id, bounds, context));
+    co_return co_await SyncPartitions(parent_id, context, id);
+  };
+  co_return co_await WithRowWork(std::move(adopt), context);
 }
 
 Task<SqlResult<TableDescriptor>> LockNamedPartition(const AlterAction* action,

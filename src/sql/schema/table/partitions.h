@@ -47,14 +47,17 @@ Task<SqlStatus> CheckPartitionColumns(SchemaContext* context);
 Task<SqlResult<TablePtr>> LoadPartitions(TablePtr table, SchemaContext* context);
 
 // --- partition_inherit.cc ---
-// Calls `change` for each table below `parent`, with its own parent, and writes it.
+// Calls `change` for each table below `parent`, with its own parent, and writes it. Inside
+// WithRowWork it opens the table first.
 using PartitionChange = std::function<Task<SqlStatus>(const TableDescriptor*, TableDescriptor*)>;
 Task<SqlStatus> ChangePartitions(const TableDescriptor* parent, const PartitionChange* change,
                                  SchemaContext* context);
 // Adds, renames and drops the copies in all tables below the written table `parent`, until they
-// agree with it. `attached`: only in this new partition and below it; 0: in all.
+// agree with it. `attached`: only in this new partition and below it; 0: in all. `behavior`: of
+// the drops.
 Task<SqlStatus> SyncPartitions(DescriptorId parent, SchemaContext* context,
-                               DescriptorId attached = 0);
+                               DescriptorId attached = 0,
+                               ast::DropBehavior behavior = ast::DropBehavior::kDefault);
 // Refuses an action that would make a table differ from its parent or its partitions.
 Task<SqlStatus> CheckPartitionAction(const AlterAction* action, bool only,
                                      const TableDescriptor* table, SchemaContext* context);

@@ -15,6 +15,7 @@
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/catalog/references.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/field_users.h"
 #include "sql/types/errors.h"
@@ -126,11 +127,21 @@ void RemoveFieldFrom(Datum* value, TypeId type, const FieldHolders& holders) {
 Task<SqlStatus> RewriteFieldHolder(TablePtr before, const FieldHolders* holders,
                                    SchemaContext* context) {
   CO_RETURN_IF_ERROR(CheckNotInUse(*before, "ALTER TABLE", *context));
-  std::function<SqlStatus(Row*)> map = [&](Row* row) -> SqlStatus {
-    for (size_t i = 0; i < before->columns.size(); ++i) {
-      RemoveFieldFrom(&(*row)[i], before->columns[i].type.id, *holders);
+  TableWork* const work = WorkOfOpenTable(before->id, *context);
+  const TableDescriptor* const stored = work != nullptr ? &work->stored : before.get();
+  std::function<void(Row*)> drop_field = [stored, all = *holders](Row* row) {
+    for (size_t i = 0; i < stored->columns.size(); ++i) {
+      RemoveFieldFrom(&(*row)[i], stored->columns[i].type.id, all);
     }
-    return {};
+  };
+  if (work != nullptr) {
+    work->rewrites = true;
+    work->field_drops.push_back(std::move(drop_field));
+    co_return SqlStatus();
+  }
+  std::function<SqlStatus(Row*)> map = [&drop_field](Row* row) {
+    drop_field(row);
+    return SqlStatus();
   };
   TableDescriptor table = *before;
   CO_RETURN_IF_ERROR(

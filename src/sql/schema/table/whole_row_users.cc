@@ -9,6 +9,7 @@
 #include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
+#include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
 #include "sql/stored/row_lists.h"
 
@@ -79,6 +80,10 @@ Task<SqlResult<bool>> RemoveFromWholeRows(uint32_t column_id, TableDescriptor* t
 }
 
 Task<SqlStatus> RebuildForWholeRows(TableDescriptor* table, SchemaContext* context) {
+  if (TableWork* const work = WorkOfOpenTable(table->id, *context)) {
+    work->changes_whole_rows = true;
+    co_return SqlStatus();
+  }
   // A function that takes the table's row is compiled for the columns in the catalog.
   PutTable(*table, context);
   CO_ASSIGN_OR_RETURN(const TableDescriptor before, co_await LockTable(table->id, context));

@@ -9,6 +9,7 @@
 #include "sql/services/dropped_rows.h"
 #include "sql/services/interrupt/await_apart.h"
 #include "sql/services/statistics.h"
+#include "sql/session/plans/session_catalog.h"
 #include "sql/session/state/lookups/server_inspector.h"
 #include "sql/session/utility/source_queries.h"
 #include "sql/types/errors.h"
@@ -93,6 +94,18 @@ const SystemCatalog* SessionSchemaHost::KeepCatalog(
     catalog_.functions = MakeSystemCatalog(catalog_.snapshot.get(), state_.host(), &MakeQueryTexts);
   }
   return catalog_.functions.get();
+}
+
+Task<SqlResult<std::shared_ptr<const ServerView>>> SessionSchemaHost::LoadServerView(
+    uint16_t topics) {
+  // The catalog is half changed, so the session must not keep its names.
+  LoadedCatalogPtr outer = state_.names();
+  SessionCatalog catalog(&state_);
+  const LookupNeeds needs = {.catalog = true, .topics = topics};
+  const SqlResult<Lookups> lookups = co_await catalog.LoadLookups(needs);
+  state_.set_names(std::move(outer));
+  CO_RETURN_IF_ERROR(lookups);
+  co_return lookups->server;
 }
 
 int64_t SessionSchemaHost::EstimateRows(TableKeyId table) {

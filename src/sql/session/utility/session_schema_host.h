@@ -41,6 +41,7 @@ class SessionSchemaHost final : public SchemaHost {
   Task<SqlStatus> CommitBeside(kv::Txn* txn) override;
   void BeginCleanUp() override;
   const SystemCatalog* KeepCatalog(std::shared_ptr<const CatalogSnapshot> snapshot) override;
+  Task<SqlResult<std::shared_ptr<const ServerView>>> LoadServerView(uint16_t topics) override;
   int64_t EstimateRows(TableKeyId table) override;
   Task<SqlStatus> ReserveRowIds(int64_t count) override { return state_.row_ids().Reserve(count); }
   Task<SqlResult<std::vector<ViewDescriptor::Column>>> DescribeQuery(

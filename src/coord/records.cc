@@ -243,7 +243,8 @@ std::optional<std::string> DecodeKeyRow(kv::KeyView row) {
   if (!row.starts_with(prefix)) return std::nullopt;
   row.remove_prefix(prefix.size());
   Datum key;
-  const bool read = sql::DecodeKeyColumn(sql::Type{sql::TypeId::kBytea}, false, &row, &key);
+  const bool read =
+      sql::DecodeKeyColumn(sql::BytewiseKey({sql::TypeId::kBytea}), false, &row, &key);
   return read && row.empty() ? std::optional<std::string>(key.as_string()) : std::nullopt;
 }
 

@@ -166,11 +166,11 @@ class DatabasesTest(unittest.TestCase):
         self.assertEqual("", psql("postgres", copy + "; RESET ROLE; ALTER DATABASE shop IS_TEMPLATE false"))
 
     @steno_only
-    def test_other_locales_warn(self) -> None:
+    def test_locale_of_libc(self) -> None:
         made = run("createdb", "--encoding=SQL_ASCII", "--locale=en_US.UTF-8", "--template=template0", "shop")
         self.assertIn('encoding "SQL_ASCII" has no effect', made)
-        self.assertIn('"en_US.UTF-8" has no effect', made)
-        self.assertRegex(run("psql", "-l", "-A"), r"shop\|root\|UTF8\|(libc\|)?C.UTF-8\|")
+        self.assertEqual("t", psql("shop", "SELECT 'a' < 'B'"))
+        self.assertRegex(run("psql", "-l", "-A"), r"shop\|root\|UTF8\|(libc\|)?en_US.UTF-8\|")
 
     def test_not_while_somebody_is_there(self) -> None:
         run("createdb", "shop")

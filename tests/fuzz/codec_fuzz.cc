@@ -28,12 +28,12 @@ void Require(bool condition) {
 void FuzzKey(Type type, bool descending, std::string_view bytes) {
   Datum value;
   std::string_view in = bytes;
-  if (!DecodeKeyColumn(type, descending, &in, &value)) return;
+  if (!DecodeKeyColumn(BytewiseKey(type), descending, &in, &value)) return;
   std::string key;
-  EncodeKeyColumn(type, value, descending, &key);
+  EncodeKeyColumn(BytewiseKey(type), value, descending, &key);
   Datum again;
   std::string_view rest = key;
-  Require(DecodeKeyColumn(type, descending, &rest, &again));
+  Require(DecodeKeyColumn(BytewiseKey(type), descending, &rest, &again));
   Require(rest.empty());
   Require(steno::sql::CompareNullsLast(type.id, value, again) == 0);
 }

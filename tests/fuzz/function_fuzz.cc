@@ -24,6 +24,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/io.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -31,11 +32,12 @@ namespace {
 constexpr int64_t kMemoryBytes = 4 << 20;
 constexpr int kPollsMax = 20;
 constexpr int kRowsMax = 100;
+constexpr TextRules kTextRules;
 
 // Limits the memory and the time of a call.
-class Statement final : public StatementContext {
+class Statement final : public StatementInDatabase {
  public:
-  explicit Statement(MemoryPool* memory) : StatementContext(memory) {}
+  explicit Statement(MemoryPool* memory) : StatementInDatabase(memory, &kTextRules) {}
   std::string Describe() const override { return "statement=fuzz"; }
   void ThrowIfCancelled() const override {
     if (++polls_ > kPollsMax) AbortStatement(errors::QueryCanceled());

@@ -43,7 +43,8 @@ Task<kv::KvResult<int64_t>> ReadHighestKey(kv::Txn* txn, kv::keys::TableKeyId ta
   if (!last.has_value()) co_return int64_t{0};
   std::string_view column = std::string_view(last->key).substr(rows.start.size());
   sql::Datum number;
-  CHECK(sql::DecodeKeyColumn(kNumberType, /*descending=*/false, &column, &number));
+  CHECK(
+      sql::DecodeKeyColumn(sql::BytewiseKey(kNumberType), /*descending=*/false, &column, &number));
   co_return number.as_int();
 }
 
@@ -91,7 +92,8 @@ Task<void> SqlNumberedWorkload::RunSqlOp(OpContext context) {
 
 Task<void> SqlNumberedWorkload::CheckCommit(kv::Db* db, int64_t id, kv::Timestamp asked_at) {
   kv::Key key = kv::keys::IndexPrefix(numbered_, 1);
-  sql::EncodeKeyColumn(kNumberType, sql::Datum::Int(id), /*descending=*/false, &key);
+  sql::EncodeKeyColumn(sql::BytewiseKey(kNumberType), sql::Datum::Int(id), /*descending=*/false,
+                       &key);
   const std::unique_ptr<kv::Txn> txn = db->Begin({.label = "numbered", .read_only = true});
   const kv::KvResult<kv::GetResult> row = co_await txn->Get(key, {});
   if (!row.has_value()) co_return;

@@ -27,6 +27,7 @@
 #include "sql/types/io.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
@@ -213,10 +214,11 @@ SqlResult<ExprPtr> ConvertToBase(BindContext& context, ExprPtr e, Type target,
     }
   }
   if (IsPolymorphic(target.id) || target.id == TypeId::kAny) return e;
-  const bool keeps_rules = IsCollated(e->type.id) && !IsCollated(target.id) &&
+  const Collation rules = RulesOfValues(e->type.id);
+  const bool keeps_rules = rules != Collation::kDefault && !IsCollated(target.id) &&
                            IsCollatable(target.id) && cast_context != CastContext::kAssignment;
   // varchar as text still sorts by the column's collation.
-  if (keeps_rules) target.id = WithCollation(target.id, CollationOf(e->type.id));
+  if (keeps_rules) target.id = WithCollation(target.id, rules);
   if (e->type.id == target.id) {
     if (target.typmod < 0 || target.typmod == e->type.typmod) return e;
     const Cast length{target.id, target.id, CastContext::kImplicit, nullptr};

@@ -25,10 +25,13 @@ void AddDatabase(const DatabaseDescriptor& database, DescriptorId public_schema_
 
 }  // namespace
 
-std::vector<kv::Write> BootstrapWrites(const std::string& root_password) {
+std::vector<kv::Write> BootstrapWrites(const std::string& root_password,
+                                       const DatabaseLocale& locale) {
   std::vector<kv::Write> writes;
-  AddDatabase({kDefaultDatabaseId, kDefaultDatabase}, kPublicSchemaId, &writes);
-  AddDatabase({kPostgresDatabaseId, kPostgresDatabase}, kPostgresPublicSchemaId, &writes);
+  AddDatabase({.id = kDefaultDatabaseId, .name = kDefaultDatabase, .locale = locale},
+              kPublicSchemaId, &writes);
+  AddDatabase({.id = kPostgresDatabaseId, .name = kPostgresDatabase, .locale = locale},
+              kPostgresPublicSchemaId, &writes);
   writes.push_back({kv::keys::Setting(kv::kFormat.name), std::to_string(kv::kFormat.highest)});
   writes.push_back(NewNamesFormatWrite(kNewestFormat));
   if (!root_password.empty()) {

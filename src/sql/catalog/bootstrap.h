@@ -18,6 +18,7 @@ inline constexpr char kPostgresDatabase[] = "postgres";
 
 // For the first store of the cluster, before it serves. `root_password`: the verifier of root's
 // password (auth/verifier.h); empty: it has none.
-std::vector<kv::Write> BootstrapWrites(const std::string& root_password = {});
+std::vector<kv::Write> BootstrapWrites(const std::string& root_password = {},
+                                       const DatabaseLocale& locale = {});
 
 }  // namespace steno::sql

@@ -27,6 +27,7 @@
 
 #include "kv/api/keys.h"
 #include "kv/api/types.h"
+#include "sql/catalog/database_locale.h"
 #include "sql/catalog/definition.h"
 #include "sql/catalog/stored_order.h"
 #include "sql/stored/stored_sql.h"
@@ -286,6 +287,8 @@ struct TableDescriptor {
   bool enforces_foreign_keys = true;
   // Holds its rows, indexes and statistics, or by default its new partitions.
   kv::TablespaceId tablespace = kv::kDefaultTablespace;
+  // A copy of its database's rules, which decide its keys.
+  TextRules text_rules = {};
   // Not stored: set in the copy of a partitioned table that statements use (WithPartitions).
   std::shared_ptr<const PartitionTree> tree;
   // Not stored: stands for a view that INSTEAD OF triggers write.
@@ -297,6 +300,8 @@ struct TableDescriptor {
   StoredOrder stored_order;
 
   TableKeyId key_id() const { return KeyIdIn(tablespace, id); }
+  KeyType KeyTypeOf(const ColumnDescriptor& column) const { return {column.type, text_rules}; }
+  KeyType KeyTypeAt(int ordinal) const { return KeyTypeOf(columns[static_cast<size_t>(ordinal)]); }
   bool is_materialized_view() const { return !query.text.empty(); }
   // As pg_class.reloftype; see TypeDescriptor::type_id.
   DescriptorId of_type_oid() const { return of_type == 0 ? 0 : of_type + 2; }
@@ -566,6 +571,7 @@ struct DatabaseDescriptor {
   bool is_template = false;  // whoever may create databases may copy it
   bool allows_connections = true;
   kv::TablespaceId tablespace = kv::kDefaultTablespace;  // of what is created without another
+  DatabaseLocale locale = {};
   friend bool operator==(const DatabaseDescriptor&, const DatabaseDescriptor&) = default;
 };
 

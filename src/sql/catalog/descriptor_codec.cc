@@ -9,6 +9,7 @@
 #include "sql/catalog/option_codec.h"
 #include "sql/catalog/record_bytes.h"
 #include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/upgrade/old_descriptors.h"
 #include "sql/catalog/upgrade/old_spellings.h"
 #include "sql/catalog/view_domains_codec.h"
@@ -46,6 +47,22 @@ DescriptorKind KindOfDescriptor(const Descriptor& descriptor) {
 void WriteType(RecordWriter& w, Type type) {
   w.Varint(static_cast<uint32_t>(type.id));
   w.SignedVarint(type.typmod);
+}
+
+void WriteDatabase(RecordWriter& w, const DatabaseDescriptor& d) {
+  w.Varint(d.id);
+  w.String(d.name);
+  w.Varint(d.owner);
+  const bool has_locale = d.locale != DatabaseLocale();
+  const bool has_tablespace = has_locale || d.tablespace != kv::kDefaultTablespace;
+  if (const uint8_t flags = PackFlags(d); flags != 0 || has_tablespace) w.U8(flags);
+  if (has_tablespace) w.Varint(d.tablespace);
+  if (!has_locale) return;
+  w.U8(static_cast<uint8_t>(d.locale.provider));
+  for (const std::string& name : {d.locale.collate, d.locale.ctype, d.locale.locale})
+    w.String(name);
+  w.Varint(static_cast<uint32_t>(d.locale.rules.order));
+  w.Varint(static_cast<uint32_t>(d.locale.rules.letters));
 }
 
 // What all relations begin with.
@@ -527,6 +544,16 @@ class Reader : public RecordReader {
   }
 };
 
+DatabaseLocale ReadDatabaseLocale(Reader& r) {
+  DatabaseLocale locale;
+  locale.provider = static_cast<char>(r.U8());
+  r.Require(locale.provider == 'c' || locale.provider == 'i' || locale.provider == 'b');
+  for (std::string* name : {&locale.collate, &locale.ctype, &locale.locale}) *name = r.String();
+  locale.rules.order = Collation{r.Id()};
+  locale.rules.letters = Collation{r.Id()};
+  return locale;
+}
+
 std::optional<Descriptor> DecodeCurrentVersion(std::string_view bytes) {
   Reader r(bytes);
   r.Require(r.U8() == kDescriptorVersion);
@@ -541,6 +568,7 @@ std::optional<Descriptor> DecodeCurrentVersion(std::string_view bytes) {
       d.owner = r.Id();
       if (!r.AtEnd()) UnpackFlags(r.U8(), &d);
       if (!r.AtEnd()) d.tablespace = r.Id();
+      if (!r.AtEnd()) d.locale = ReadDatabaseLocale(r);
       out = std::move(d);
       break;
     }
@@ -570,6 +598,7 @@ std::optional<Descriptor> DecodeCurrentVersion(std::string_view bytes) {
       break;
   }
   if (!r.AtEnd()) return std::nullopt;
+  if (auto* const table = std::get_if<TableDescriptor>(&out)) RenewBounds(table);
   return out;
 }
 
@@ -580,12 +609,7 @@ std::string EncodeDescriptor(const Descriptor& descriptor) {
   w.U8(kDescriptorVersion);
   w.U8(static_cast<uint8_t>(KindOfDescriptor(descriptor)));
   if (const auto* database = std::get_if<DatabaseDescriptor>(&descriptor)) {
-    w.Varint(database->id);
-    w.String(database->name);
-    w.Varint(database->owner);
-    const bool has_tablespace = database->tablespace != kv::kDefaultTablespace;
-    if (const uint8_t flags = PackFlags(*database); flags != 0 || has_tablespace) w.U8(flags);
-    if (has_tablespace) w.Varint(database->tablespace);
+    WriteDatabase(w, *database);
   } else if (const auto* schema = std::get_if<SchemaDescriptor>(&descriptor)) {
     w.Varint(schema->id);
     w.Varint(schema->database_id);

@@ -30,7 +30,7 @@ std::string DescribeColumns(const TableDescriptor& table, const IndexDescriptor&
     if (ordinal < 0) return "";
     const auto at = static_cast<size_t>(ordinal);
     if (table.columns[at].hidden) return "";
-    if (!DecodeKeyColumn(table.columns[at].type, part.descending, &encoded, &row[at])) return "";
+    if (!DecodeKeyColumn(table.KeyTypeAt(ordinal), part.descending, &encoded, &row[at])) return "";
   }
   const KeyDescription key = DescribeKey(table, index, row);
   if (key.values.size() > kValuesBytesMax) return "";

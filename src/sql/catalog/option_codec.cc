@@ -1,5 +1,7 @@
 #include "sql/catalog/option_codec.h"
 
+#include <algorithm>
+#include <cstdlib>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -12,6 +14,10 @@ namespace {
 // SQL cannot write this name.
 constexpr std::string_view kStreamedOption = "\xffstreamed";
 constexpr std::string_view kLogInTablespace = "tablespace";
+// Its value is the two numbers of TextRules, with a space between.
+constexpr std::string_view kTextRulesOption =
+    "\xff"
+    "collation";
 // Precedes the id of an index, a space, and the name of one of its options.
 constexpr std::string_view kIndexOption = "\xffindex ";
 
@@ -24,6 +30,12 @@ void UnpackIndexOption(const std::string& name, const std::string& value, TableD
     const std::string prefix = PrefixOfOptions(index);
     if (name.starts_with(prefix)) index.options.emplace_back(name.substr(prefix.size()), value);
   }
+}
+
+void UnpackTextRules(const std::string& value, TextRules* rules) {
+  char* rest = nullptr;
+  rules->order = static_cast<Collation>(std::strtoul(value.c_str(), &rest, 10));
+  rules->letters = static_cast<Collation>(std::strtoul(rest, nullptr, 10));
 }
 
 }  // namespace
@@ -40,10 +52,19 @@ NamedValues PackTableOptions(const TableDescriptor& table) {
     for (const auto& [name, value] : index.options)
       stored.emplace_back(PrefixOfOptions(index) + name, value);
   }
+  if (const TextRules& rules = table.text_rules; rules != TextRules()) {
+    stored.emplace_back(kTextRulesOption, std::to_string(static_cast<uint32_t>(rules.order)) + " " +
+                                              std::to_string(static_cast<uint32_t>(rules.letters)));
+  }
   return stored;
 }
 
 void UnpackTableOptions(NamedValues stored, TableDescriptor* table) {
+  const auto rules = std::ranges::find(stored, kTextRulesOption, &NamedValues::value_type::first);
+  if (rules != stored.end()) {
+    UnpackTextRules(rules->second, &table->text_rules);
+    stored.erase(rules);
+  }
   for (const auto& [name, value] : stored) UnpackIndexOption(name, value, table);
   std::erase_if(stored, [](const auto& option) { return option.first.starts_with(kIndexOption); });
   const NamedValues fields = table->stored_order.Extract(

@@ -159,8 +159,8 @@ void VisitReferences(TableDescriptor* table, ReferenceVisitor* visitor) {
   auto& [id, schema_id, database_id, name, role, version, columns, indexes, constraints,
          next_column_id, next_index_id, options, referencing_tables, query, populated, triggers,
          partitioning, partition_of, of_type, replica_identity, identity_index, truncations,
-         streamed, logs_in_tablespace, enforces_foreign_keys, tablespace, tree, is_view, is_virtual,
-         as_of, stored_order] = *table;
+         streamed, logs_in_tablespace, enforces_foreign_keys, tablespace, text_rules, tree, is_view,
+         is_virtual, as_of, stored_order] = *table;
   // A tablespace belongs to no database, so it keeps its id in a copy and is no dependency.
   VisitIdentity(&id, &schema_id, &database_id, visitor);
   for (ColumnDescriptor& column : columns) VisitColumn(*table, &column, visitor);

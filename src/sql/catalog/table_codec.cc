@@ -34,7 +34,8 @@ void AppendKeyColumns(const TableDescriptor& table, const IndexDescriptor& index
     if (count-- == 0) break;
     int ordinal;
     const ColumnDescriptor& column = ColumnOf(table, part.column_id, &ordinal);
-    EncodeKeyColumn(column.type, row[static_cast<size_t>(ordinal)], part.descending, key);
+    EncodeKeyColumn(table.KeyTypeOf(column), row[static_cast<size_t>(ordinal)], part.descending,
+                    key);
   }
 }
 
@@ -180,10 +181,10 @@ kv::ColumnMask RowReader::ColumnsRead() const {
 }
 
 // Most keys are integers, and most of those are there.
-bool RowReader::DecodeKeyPart(const KeyPart& part, std::string_view* key, Datum* value) {
+bool RowReader::DecodeKeyPart(const KeyPart& part, std::string_view* key, Datum* value) const {
   constexpr char kNotNull = '\x01';
   if (!part.integer || key->empty() || key->front() != kNotNull) {
-    return DecodeKeyColumn(part.type, part.descending, key, value);
+    return DecodeKeyColumn({part.type, table_->text_rules}, part.descending, key, value);
   }
   std::string_view rest = key->substr(1);
   int64_t integer;
@@ -273,7 +274,7 @@ bool RowReader::PrimaryKey(std::string_view key, std::string_view value, kv::Key
   if (key.size() < prefix_size_) return false;
   key = index_->inverted ? RowOfInvertedKey(key) : key.substr(prefix_size_);
   for (const KeyPart& part : key_parts_) {
-    if (!SkipKeyColumn(part.type, part.descending, &key)) return false;
+    if (!SkipKeyColumn({part.type, table_->text_rules}, part.descending, &key)) return false;
   }
   *primary = kv::keys::IndexPrefix(table_->key_id(), table_->primary().id);
   if (!key.empty()) {
@@ -290,7 +291,7 @@ bool RowReader::PrimaryKey(std::string_view key, std::string_view value, kv::Key
   for (const KeyPart& part : primary_parts_) {
     const auto it = values.find(part.column_id);
     if (it == values.end()) return false;
-    EncodeKeyColumn(part.type, it->second, part.descending, primary);
+    EncodeKeyColumn({part.type, table_->text_rules}, it->second, part.descending, primary);
   }
   return true;
 }

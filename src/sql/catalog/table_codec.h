@@ -93,7 +93,7 @@ class RowReader {
   };
   template <typename EntryOf>
   bool DecodeEach(const kv::ScanReply& entries, size_t rows, EntryOf entry_of, Batch* out) const;
-  static bool DecodeKeyPart(const KeyPart& part, std::string_view* key, Datum* value);
+  bool DecodeKeyPart(const KeyPart& part, std::string_view* key, Datum* value) const;
   // The entry's wanted values: that of position i goes to columns[i][row]; `value_columns` are
   // those of value_targets_. REQUIRES: they are NULL.
   bool Decode(std::string_view key, std::string_view value, std::span<Datum* const> columns,

@@ -127,7 +127,7 @@ bool QuickPoint::KeyOf(std::span<const Datum> parameters, kv::Key* key) const {
     const Datum& value =
         part.parameter < 0 ? part.constant : parameters[static_cast<size_t>(part.parameter)];
     if (value.is_null()) return false;
-    EncodeKeyColumn(part.type, value, part.descending, key);
+    EncodeKeyColumn({part.type, table_->text_rules}, value, part.descending, key);
   }
   return true;
 }

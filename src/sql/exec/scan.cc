@@ -481,8 +481,7 @@ class ScanCursor : public Cursor {
     for (size_t i = 0; i < node_.first_of; ++i) {
       const IndexColumn& part = index.columns[i];
       const int ordinal = node_.table->OrdinalOf(part.column_id);
-      SkipKeyColumn(node_.table->columns[static_cast<size_t>(ordinal)].type, part.descending,
-                    &rest);
+      SkipKeyColumn(node_.table->KeyTypeAt(ordinal), part.descending, &rest);
     }
     return key.substr(0, key.size() - rest.size());
   }

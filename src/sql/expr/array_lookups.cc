@@ -42,7 +42,7 @@ bool IsFixed(const Expr& array) {
 
 // As the operator, and unlike Compare, it lets a printed tid equal a row's.
 bool FieldsDiffer(TypeId type, const Datum& a, const Datum& b) {
-  return (type == TypeId::kTid ? CompareTidsAsKnown(a, b) : Compare(type, a, b)) != 0;
+  return type == TypeId::kTid ? CompareTidsAsKnown(a, b) != 0 : !AreEqual(type, a, b);
 }
 
 bool HasNull(std::span<const Datum> fields) {

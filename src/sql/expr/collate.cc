@@ -10,6 +10,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/own_types.h"
 #include "sql/types/text/collation_names.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -112,13 +113,14 @@ ExprPtr MakeCollate(ExprPtr e, uint32_t oid, Collation rules, int position) {
 }
 
 SqlResult<Collation> DeriveCollation(std::span<const ExprPtr> args) {
-  const bool any = std::ranges::any_of(
-      args, [](const ExprPtr& arg) { return arg != nullptr && IsCollated(arg->type.id); });
+  const bool any = std::ranges::any_of(args, [](const ExprPtr& arg) {
+    return arg != nullptr && RulesOfValues(arg->type.id) != Collation::kDefault;
+  });
   if (!any) return Collation::kDefault;
   const Expr* decides = nullptr;
   std::vector<Type> types;
   for (const ExprPtr& arg : args) {
-    if (arg == nullptr || !IsCollatable(arg->type.id)) continue;
+    if (arg == nullptr) continue;
     types.push_back(arg->type);
     const Expr* const collate = FindCollate(*arg);
     if (collate == nullptr) continue;
@@ -156,8 +158,8 @@ ExprPtr WithRules(const ExprPtr& e, Collation rules) {
 }
 
 ExprPtr OrderedBy(ExprPtr e) {
-  const bool same = IsCollate(*e) && ComparesBytes(CollationOf(e->type.id)) &&
-                    CollationOf(e->type.id) != kOpenCollation && !IsCollated(e->args[0]->type.id);
+  const bool same = IsCollate(*e) && RulesOfKeys(CollationOf(e->type.id)) == Collation::kDefault &&
+                    !IsCollated(e->args[0]->type.id);
   return same ? e->args[0] : e;
 }
 

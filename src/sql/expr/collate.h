@@ -45,7 +45,7 @@ ExprPtr WithRules(const ExprPtr& e, Collation rules);
 // 42P21 where rows are to be sorted by columns whose collations contradict each other.
 SqlStatus CheckDecided(const Expr& key);
 
-// What sorts rows as `e` does: a text as it is sorts as by COLLATE "C", and an index may have it.
+// What sorts rows as `e` does: without a COLLATE that changes no order, an index may have it.
 ExprPtr OrderedBy(ExprPtr e);
 
 // =, <>, <, <=, > and >= of texts under the same rules; null: it is none of these.

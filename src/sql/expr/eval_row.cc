@@ -425,7 +425,9 @@ class RowEvaluator {
       if (context_.failed) return Datum::Null();
       const Datum b = Eval(*e.args[i + 1]);
       if (context_.failed || a.is_null() || b.is_null()) return Datum::Null();
-      sign = Compare(e.args[i]->type.id, a, b);
+      // As for the operators, a name on either side makes it the order of bytes.
+      const bool is_name = e.args[i + 1]->type.id == TypeId::kName;
+      sign = Compare(is_name ? TypeId::kName : e.args[i]->type.id, a, b);
     }
     const std::string_view op = e.function->name;
     const bool below = op[0] == '<';

@@ -22,7 +22,7 @@ using enum TypeId;
 
 bool Same(TypeId element, const Datum& a, const Datum& b) {
   if (a.is_null() || b.is_null()) return a.is_null() && b.is_null();
-  return Compare(element, a, b) == 0;
+  return AreEqual(element, a, b);
 }
 
 // Returns argument `i`, an array, with the element type that compares by the call's collation.
@@ -138,7 +138,7 @@ Datum WidthBucket(CallFrame& f) {
 bool ContainsElement(const ArrayValue& array, const Datum& v) {
   PollCancel(array.elements.size());
   return !v.is_null() && std::any_of(array.elements.begin(), array.elements.end(), [&](auto& e) {
-    return !e.is_null() && Compare(array.element, e, v) == 0;
+    return !e.is_null() && AreEqual(array.element, e, v);
   });
 }
 Datum ArrayContains(CallFrame& f) {

@@ -9,6 +9,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/regex.h"
 #include "sql/types/text/text_functions.h"
 
@@ -26,8 +27,8 @@ Datum Not(CallFrame& f) {
 // The pattern's type has the collation of the call.
 template <bool kMatches>
 Datum LikeIgnoringCase(CallFrame& f) {
-  const Collation rules = CollationOf(f.arg_type(1).id);
-  if (ComparesBytes(rules) && rules != kCCollation)
+  const Collation rules = LettersOf(f.arg_type(1).id);
+  if (rules == Collation::kDefault)
     return kMatches ? Call<kernels::ILike>(f) : Not<kernels::ILike>(f);
   Datum lower[2];
   for (size_t i = 0; i < 2; ++i) {
@@ -42,7 +43,7 @@ Datum LikeIgnoringCase(CallFrame& f) {
 // Likewise for a regular expression.
 template <Kernel kKernel>
 Datum ByCollation(CallFrame& f) {
-  const RegexCollationScope scope(CollationOf(f.arg_type(1).id) == kCCollation);
+  const RegexCollationScope scope(LettersOf(f.arg_type(1).id) == kCCollation);
   return kKernel(f);
 }
 

@@ -11,6 +11,7 @@
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/regex.h"
 #include "sql/types/text/text_functions.h"
 #include "sql/types/values.h"
@@ -179,7 +180,7 @@ Datum FlagsOf(const CallFrame& f, bool folds) {
 }
 template <bool kFolds = false>
 std::unique_ptr<SetGenerator> RegexMatchRows(CallFrame& f) {
-  const RegexCollationScope scope(CollationOf(f.arg_type(1).id) == kCCollation);
+  const RegexCollationScope scope(LettersOf(f.arg_type(1).id) == kCCollation);
   SqlResult<std::vector<Datum>> rows =
       kernels::RegexMatchAll(f.arg(0), f.arg(1), FlagsOf(f, kFolds));
   if (!rows.has_value()) {
@@ -199,7 +200,7 @@ std::unique_ptr<SetGenerator> ElementRows(CallFrame& f, SqlResult<Datum> array) 
 }
 template <bool kFolds = false>
 std::unique_ptr<SetGenerator> RegexSplitRows(CallFrame& f) {
-  const RegexCollationScope scope(CollationOf(f.arg_type(1).id) == kCCollation);
+  const RegexCollationScope scope(LettersOf(f.arg_type(1).id) == kCCollation);
   return ElementRows(f, kernels::RegexSplit(f.arg(0), f.arg(1), FlagsOf(f, kFolds)));
 }
 std::unique_ptr<SetGenerator> StringToTable(CallFrame& f) {

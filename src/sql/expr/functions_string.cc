@@ -13,6 +13,7 @@
 #include "sql/types/lookup3.h"
 #include "sql/types/network/network.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/normalize.h"
 #include "sql/types/text/text_functions.h"
 
@@ -23,7 +24,7 @@ using enum TypeId;
 
 template <LetterCase kCase, Kernel1 kFunction>
 Datum ToCase(CallFrame& f) {
-  const Collation rules = CollationOf(f.arg_type(0).id);
+  const Collation rules = LettersOf(f.arg_type(0).id);
   if (rules == Collation::kDefault) return Give(f, kFunction(f.arg(0)));
   SqlResult<std::string> text = ChangeCase(rules, kCase, f.arg(0).as_string());
   if (!text.has_value()) return f.Fail(std::move(text).error());

@@ -10,6 +10,7 @@
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/text/ltree.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/tid.h"
@@ -58,13 +59,15 @@ Datum CompareTids(CallFrame& f) {
 
 template <TypeId T, Order O>
 Datum CompareAs(CallFrame& f) {
+  if (O == Order::kEq || O == Order::kNe)
+    return Datum::Bool(Holds<O>(AreEqual(T, f.arg(0), f.arg(1)), true));
   return Datum::Bool(Holds<O>(Compare(T, f.arg(0), f.arg(1)), 0));
 }
 
-// Arrays and records: the type of the values decides.
+// The type of the values decides, but not a collation that they remember.
 template <Order O>
 Datum CompareArrays(CallFrame& f) {
-  const TypeId type = ArrayOf(f.arg(0).as_array().element);
+  const TypeId type = ArrayOf(Uncollated(f.arg(0).as_array().element));
   return Datum::Bool(Holds<O>(Compare(type, f.arg(0), f.arg(1)), 0));
 }
 
@@ -117,7 +120,9 @@ void AddComparisonOperators(FunctionList* out) {
   }
   for (TypeId type : {kOid, kTid, kDate, kTime, kTimestamp, kTimestampTz, kMoneyType})
     AddSix(out, type, type, type == kTid ? kTids : kInts);
-  for (TypeId type : {kText, kChar, kName, kBytea}) AddSix(out, type, type, kStrings);
+  constexpr Kernels kTexts = KernelsAs<kText>();
+  AddSix(out, kText, kText, {kStrings.eq, kStrings.ne, kTexts.lt, kTexts.le, kTexts.gt, kTexts.ge});
+  for (TypeId type : {kChar, kName, kBytea}) AddSix(out, type, type, kStrings);
   AddSix(out, kName, kText, kStrings);
   AddSix(out, kText, kName, kStrings);
   for (TypeId a : {kFloat4, kFloat8}) {

@@ -22,6 +22,7 @@ std::unique_ptr<ScanNode> PhysicalBuilder::SelectorFor(const LogicalScan& node, 
   const PartitionTree::Node& level = node.table->tree->nodes()[place];
   auto table = std::make_shared<TableDescriptor>();
   table->columns = node.table->columns;
+  table->text_rules = node.table->text_rules;
   table->next_column_id = node.table->next_column_id;
   IndexDescriptor& index = table->indexes.emplace_back();
   index.id = 1;

@@ -1,4 +1,6 @@
-// What is sorted, grouped or compared as a whole must be of types that have an order.
+// What is sorted, grouped or compared as a whole must be of types that have an order, and
+// indexes must have the same order of texts as the statement.
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/optimizer/rules.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
@@ -17,6 +19,9 @@ class Checker {
 
   SqlStatus Check(const LogicalNode& node) const {
     switch (node.kind) {
+      case LogicalKind::kScan:
+        RETURN_IF_ERROR(CheckTextRules(*As<LogicalScan>(node).table));
+        break;
       case LogicalKind::kSort:
         RETURN_IF_ERROR(CheckKeys(As<LogicalSort>(node).keys));
         break;

@@ -348,7 +348,7 @@ std::optional<JoinBuilder::MergeOrder> JoinBuilder::MergeBy(const IndexDescripto
         const bool both = own.kind == ExprKind::kColumn && own.index == id &&
                           theirs.kind == ExprKind::kColumn &&
                           std::ranges::count(left.columns, theirs.index) > 0;
-        if (both) other = theirs.index;
+        if (both && SortAlike(own.type.id, theirs.type.id)) other = theirs.index;
       }
     }
     if (!other.has_value()) return std::nullopt;

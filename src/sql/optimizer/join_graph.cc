@@ -204,7 +204,7 @@ class GraphMaker {
     }
     const bool comparable = std::ranges::all_of(out.members, [&](const JoinGraph::Member& m) {
       const ExprPtr& first = out.members[0].expr;
-      return MakeEquality(first, m.expr) != nullptr &&
+      return MakeEquality(first, m.expr) != nullptr && SortAlike(first->type.id, m.expr->type.id) &&
              (out.members.size() == 2 || m.expr->type.id == first->type.id);
     });
     if (!comparable) return;

@@ -6,7 +6,6 @@
 #include "sql/catalog/rows/table_stats.h"
 #include "sql/expr/function.h"
 #include "sql/optimizer/restrictions.h"
-#include "sql/types/row_codec.h"
 
 namespace steno::sql {
 namespace {
@@ -31,8 +30,8 @@ void KnownValues::MissParametersOf(const ExprPtr& e) {
   if (e != nullptr && HasParameter(*e)) Miss();
 }
 
-std::optional<std::string> KnownValues::KeyOf(const Expr& e, Type column) {
-  if (!SameKeys(e.type.id, column.id) || !IsSimple(e)) return std::nullopt;
+std::optional<std::string> KnownValues::KeyOf(const Expr& e, KeyType column) {
+  if (!SameKeys(e.type.id, column.type.id) || !IsSimple(e)) return std::nullopt;
   const bool has_values = context_ != nullptr && !context_->parameters.empty();
   if (!has_values && HasParameter(e)) {
     Miss();
@@ -46,10 +45,7 @@ std::optional<std::string> KnownValues::KeyOf(const Expr& e, Type column) {
   EvalContext constants;
   const SqlResult<Datum> value = EvaluateConstant(e, context_ == nullptr ? constants : *context_);
   if (!value.has_value() || value->is_null()) return std::nullopt;
-  std::string key;
-  EncodeKeyColumn(column, *value, /*descending=*/false, &key);
-  if (key.size() > kStatsKeyBytes) key.resize(kStatsKeyBytes + 1);
-  return key;
+  return StatsKeyOf(column, *value);
 }
 
 }  // namespace steno::sql

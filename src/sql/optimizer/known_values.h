@@ -7,6 +7,7 @@
 
 #include "sql/expr/eval.h"
 #include "sql/expr/expr.h"
+#include "sql/types/text_rules.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -22,7 +23,7 @@ class KnownValues {
 
   // The expression's value as keys of a column of that type have it (catalog/table_stats.h). None:
   // it is not known, or NULL.
-  std::optional<std::string> KeyOf(const Expr& e, Type column);
+  std::optional<std::string> KeyOf(const Expr& e, KeyType column);
   // Whether the value of a parameter was missing: with it, another plan may be better.
   bool missed() const { return missed_; }
   void Miss() { missed_ = true; }

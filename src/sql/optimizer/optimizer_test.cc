@@ -111,7 +111,7 @@ class OptimizerRunner final : public datadriven::Runner {
     std::string key;
     const Datum datum =
         HasIntegerKey(type.id) ? Datum::Int(std::stoll(value)) : Datum::String(value);
-    EncodeKeyColumn(type, datum, /*descending=*/false, &key);
+    EncodeKeyColumn(BytewiseKey(type), datum, /*descending=*/false, &key);
     return key;
   }
   // What the argument says of the column: its items, split at the colons.

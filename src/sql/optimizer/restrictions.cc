@@ -10,15 +10,16 @@
 #include "sql/types/network/network.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
 
-// Types of one family have the same order and the same key encoding.
+// A value of one type of a family can be looked up among the keys of another.
 enum class KeyFamily { kNone, kInteger, kText, kFloat, kNetwork, kSelf };
 
-// A type with the same keys: "C" sorts as texts do anyway, and varchar as text by the same rules.
+// A type with the same equality: texts under "C" have the usual one, and varchar that of text.
 TypeId WithPlainKeys(TypeId type) {
   if (!IsCollated(type)) return type;
   if (ComparesBytes(CollationOf(type))) return Uncollated(type);
@@ -39,7 +40,7 @@ KeyFamily FamilyOf(TypeId type) {
 // Whether every value of `from` is the same one, with the same key, in `to`: wider integers, texts
 // under another name. int4 and oid share their bits, not their values.
 bool KeepsKeys(TypeId from, TypeId to) {
-  if (!SameKeys(from, to)) return false;
+  if (!SameKeys(from, to) || !SortAlike(from, to)) return false;
   if (IsCollated(from) || IsCollated(to)) {
     from = WithPlainKeys(from);
     to = WithPlainKeys(to);
@@ -154,6 +155,7 @@ class Matcher {
     for (size_t side = 0; side < 2; ++side) {
       const ExprPtr& value = e.args[1 - side];
       if (!IsColumn(e.args[side], id_) || !IsValue(*value, value->type.id)) continue;
+      if (*comparison != Comparison::kEqual && !SortAlike(type_, value->type.id)) return;
       // A range of jsonb has more keys than are wanted (plan/scan_spans.cc). Its arrays have none.
       const bool exact = *comparison == Comparison::kEqual || HasOrderedKeys(type_);
       if (!exact && type_ != TypeId::kJsonb) return;
@@ -202,7 +204,9 @@ class Matcher {
   void MatchLike(const Expr& e) {
     const ExprPtr& pattern = e.args[1];
     const TypeId type = WithPlainKeys(type_);
-    const bool text = type == TypeId::kText || type == TypeId::kVarchar;
+    const bool text = Uncollated(type) == TypeId::kText || type == TypeId::kVarchar;
+    const Collation order = IsCollated(type_) ? CollationOf(type_) : CurrentTextRules().order;
+    if (!IsDeterministic(order)) return;
     if (!text || !IsColumn(e.args[0], id_) || !IsConstant(*pattern)) return;
     if (pattern->value.is_null()) return;
     const std::string_view whole = pattern->value.as_string();
@@ -210,10 +214,17 @@ class Matcher {
     // Without a wildcard it is an equality.
     const std::string prefix(whole.substr(0, end));
     if (prefix.empty()) return;
-    const auto constant = [](std::string value) {
-      return MakeConstant(Type{TypeId::kText}, Datum::String(std::move(value)));
+    const auto constant = [this](std::string value) {
+      return MakeConstant(Type{WithCollation(TypeId::kText, CollationOf(type_))},
+                          Datum::String(std::move(value)));
     };
     if (end == std::string_view::npos) return Add({.value = constant(prefix)});
+    if (!ComparesBytes(order)) {
+      const std::optional<TextRange> range = RangeOfPrefix(order, prefix);
+      if (!range.has_value()) return;
+      Add({.comparison = Comparison::kGreaterEqual, .value = constant(range->low), .exact = false});
+      return Add({.comparison = Comparison::kLess, .value = constant(range->high), .exact = false});
+    }
     const bool exact = whole.substr(end) == "%";
     Add({.comparison = Comparison::kGreaterEqual, .value = constant(prefix), .exact = exact});
     std::string behind = BehindPrefix(prefix);
@@ -260,6 +271,11 @@ bool SameKeys(TypeId a, TypeId b) {
   if (a == b) return true;
   const KeyFamily family = FamilyOf(a);
   return family != KeyFamily::kSelf && family == FamilyOf(b);
+}
+
+bool SortAlike(TypeId a, TypeId b) {
+  const auto has_default = [](TypeId type) { return IsCollatable(type) && !IsCollated(type); };
+  return !CurrentTextRules().sorts_by_language() || has_default(a) == has_default(b);
 }
 
 const ExprPtr& StripRelabels(const ExprPtr& e) {

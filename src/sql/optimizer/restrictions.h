@@ -41,6 +41,8 @@ std::optional<std::vector<ExprList>> AlternativesOf(const ExprPtr& condition);
 
 // Whether equal values of both types have the same keys in an index, and the same order.
 bool SameKeys(TypeId a, TypeId b);
+// Whether two such types also sort alike: "C" and names do not if the database sorts by a language.
+bool SortAlike(TypeId a, TypeId b);
 // The expression below casts that change neither the value nor its key.
 const ExprPtr& StripRelabels(const ExprPtr& e);
 

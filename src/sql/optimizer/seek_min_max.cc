@@ -143,7 +143,9 @@ class MinMaxSeeker {
     } else if (IsUnionAll(**node)) {
       for (LogicalPtr& branch : (*node)->inputs) {
         const ColumnId own = branch->columns[*slot];
-        if (SameKeys(columns_.Get(own).type.id, columns_.Get(end.column).type.id))
+        const TypeId type = columns_.Get(own).type.id;
+        const TypeId united = columns_.Get(end.column).type.id;
+        if (SameKeys(type, united) && SortAlike(type, united))
           KeepEndsBelow(&branch, {own, end.last});
       }
     }

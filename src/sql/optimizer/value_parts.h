@@ -46,8 +46,7 @@ class ValueParts {
   }
   std::optional<std::string> KeyOf(uint32_t column_id, const Expr& value) const {
     const int ordinal = request_.table->OrdinalOf(column_id);
-    return request_.values->KeyOf(value,
-                                  request_.table->columns[static_cast<size_t>(ordinal)].type);
+    return request_.values->KeyOf(value, request_.table->KeyTypeAt(ordinal));
   }
 
   const IndexRequest& request_;

@@ -14,18 +14,17 @@ namespace steno::sql {
 namespace {
 
 struct KeyColumn {
-  Type type;
+  KeyType key;
   bool descending;
 };
 
 KeyColumn ColumnAt(const TableDescriptor& table, const IndexDescriptor& index, size_t i) {
   const IndexColumn& part = index.columns[i];
-  return {table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type,
-          part.descending};
+  return {table.KeyTypeAt(table.OrdinalOf(part.column_id)), part.descending};
 }
 
 void Encode(const KeyColumn& column, const Datum& value, kv::Key* key) {
-  EncodeKeyColumn(column.type, value, column.descending, key);
+  EncodeKeyColumn(column.key, value, column.descending, key);
 }
 
 // One end of a range on a column, as keys: everything with the value, or up to it.
@@ -117,8 +116,9 @@ class RangeEvaluator {
       if (high.is_null()) return std::optional<kv::Span>();
     }
     const KeyColumn column = ColumnAt(table_, index_, range.equal.size());
-    kv::Span span = column.type.id == TypeId::kJsonb ? JsonbSpan(key, column, range, low, high)
-                                                     : BoundedSpan(key, column, range, low, high);
+    kv::Span span = column.key.type.id == TypeId::kJsonb
+                        ? JsonbSpan(key, column, range, low, high)
+                        : BoundedSpan(key, column, range, low, high);
     if (span.start >= span.end) return std::optional<kv::Span>();
     return std::optional(std::move(span));
   }

@@ -36,13 +36,14 @@
 #include "sql/types/network/network.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/text_search.h"
 
 namespace steno::sql {
 namespace {
 
-// The class as definitions show it: nothing for the type's own. Text sorts by bytes here in any
-// case, so that the pattern classes change nothing.
+// The class as definitions show it: nothing for the type's own. Any index of a text serves LIKE,
+// so the pattern classes change nothing.
 SqlResult<std::string> ClassNameOf(const ast::Names& given, const ColumnDescriptor& column,
                                    std::string_view method) {
   if (given.empty()) return std::string();
@@ -56,11 +57,12 @@ SqlResult<std::string> ClassNameOf(const ast::Names& given, const ColumnDescript
   }
   // These have the order of the type's own class.
   const bool is_address = column.type.id == kInetType || column.type.id == kCidrType;
-  const bool is_text = column.type.id == TypeId::kText || column.type.id == TypeId::kVarchar;
+  const TypeId plain = Uncollated(column.type.id);
+  const bool is_text = plain == TypeId::kText || plain == TypeId::kVarchar;
   if ((name == "cidr_ops" && is_address) || (name == "varchar_ops" && is_text)) {
     if (method.empty() || method == "btree" || method == "hash") return name;
   }
-  const bool text = column.type.id == TypeId::kVarchar && name == "text_ops";
+  const bool text = plain == TypeId::kVarchar && name == "text_ops";
   const TypeInfo* info = FindType(column.type.id);
   if (text || (info != nullptr && name == std::string(info->name) + "_ops")) return std::string();
   return errors::UndefinedObject("operator class", name);
@@ -174,8 +176,8 @@ class IndexBuilder {
                                 : nullptr;
     const ColumnDescriptor* const column =
         ref == nullptr ? nullptr : table_.FindColumn(ref->names.back());
-    const Collation rules = found.rules == kCCollation ? Collation::kDefault : found.rules;
-    if (column != nullptr && CollationOf(column->type.id) == rules) return ast::ExprPtr();
+    if (column != nullptr && RulesOfValues(column->type.id) == RulesOfKeys(found.rules))
+      return ast::ExprPtr();
     auto collate = std::make_unique<ast::CollateExpr>();
     collate->collation = element.collation;
     ASSIGN_OR_RETURN(collate->operand,

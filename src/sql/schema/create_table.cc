@@ -14,6 +14,7 @@
 #include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
 #include "sql/types/limits.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -285,6 +286,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   TableDescriptor table;
   table.name = create->name.name;
   table.database_id = context->scope.database_id;
+  table.text_rules = CurrentTextRules();
   table.owner = context->scope.user;
   auto schema = co_await SchemaToCreateIn(create->name, context);
   if (!schema.has_value() && schema.error().sqlstate == sqlstate::kInvalidSchemaName) {

@@ -13,6 +13,7 @@
 #include "sql/services/interrupt/interruptible_db.h"
 #include "sql/session/index_builds.h"
 #include "sql/session/session_impl.h"
+#include "sql/session/state/active_statement.h"
 #include "sql/session/state/lookups/initial_settings_reader.h"
 #include "sql/session/state/unread_settings.h"
 #include "sql/session/utility/ddl.h"
@@ -76,7 +77,13 @@ Task<SqlStatus> RunInOwnSession(const SessionServices* services, OwnSession own,
   options.process_id = static_cast<int32_t>(own.process_id);
   SessionImpl session(services, std::move(options), *database, {}, own.rng);
   SqlStatus done = session.Start({});
-  if (done.has_value()) done = co_await work(&session.state());
+  if (done.has_value()) {
+    SessionState& state = session.state();
+    const ActiveStatement active(&state.interrupt(), nullptr, &state.database().locale.rules,
+                                 nullptr);
+    ActiveStatement::HideInterrupt();
+    done = co_await work(&state);
+  }
   co_await session.Close();
   co_return done;
 }
@@ -91,7 +98,7 @@ Task<void> KeepLoginRecordsInUse(const SessionServices* services, std::function<
     const std::unique_ptr<kv::Txn> txn = BeginStartup(services->db);
     // After a failure the next login reads them itself, and reports it.
     const SqlResult<RolesPtr> roles = co_await services->catalog->LoadRoles(txn.get());
-    if (roles.has_value()) (void)co_await LoadInitialSettings(txn.get(), /*to_change=*/false);
+    if (roles.has_value()) (void)co_await LoadLoginSettings(txn.get());
     co_await txn->Rollback();
   }
 }
@@ -289,7 +296,7 @@ static Task<SqlStatus> AwaitMigration(const std::function<bool()>* is_migrating)
   co_return SqlStatus();
 }
 
-InitialSettings SessionFactoryImpl::KeepOrRecall(std::optional<InitialSettings> read) {
+LoginSettings SessionFactoryImpl::KeepOrRecall(std::optional<LoginSettings> read) {
   absl::MutexLock lock(&mu_);
   if (read.has_value()) initial_settings_ = *std::move(read);
   return initial_settings_;
@@ -318,7 +325,7 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     }
   }
   Settings::Role login;
-  std::optional<InitialSettings> initial;
+  std::optional<LoginSettings> initial;
   const auto more = options.settings.find("options");
   const bool acts =
       options.settings.contains("role") ||
@@ -326,8 +333,8 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
   if (options.user != kRootRole || acts) {
     const std::unique_ptr<kv::Txn> txn = BeginStartup(services_.db);
     const SqlResult<RolesPtr> roles = co_await services_.catalog->LoadRoles(txn.get());
-    SqlResult<InitialSettings> settings = InitialSettings();
-    if (roles.has_value()) settings = co_await LoadInitialSettings(txn.get(), false);
+    SqlResult<LoginSettings> settings = LoginSettings();
+    if (roles.has_value()) settings = co_await LoadLoginSettings(txn.get());
     co_await txn->Rollback();
     CO_RETURN_IF_ERROR(roles);
     // They may turn auditing on, so only root gets in without them.
@@ -336,7 +343,7 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
     CO_RETURN_IF_ERROR(Admit(**roles, options.user, database));
     const RoleDescriptor* const role = (*roles)->Find(std::string_view(options.user));
     if (!role->superuser && initial.has_value())
-      CO_RETURN_IF_ERROR(CheckIsOpenToAll(*initial, database));
+      CO_RETURN_IF_ERROR(CheckIsOpenToAll(initial->settings, database));
     if (options.replication && !role->superuser && !role->replicates) {
       co_return errors::InsufficientPrivilege(
           "must be superuser or replication role to start walsender");
@@ -347,7 +354,9 @@ Task<SqlResult<std::unique_ptr<Session>>> SessionFactoryImpl::Open(SessionOption
   InitialSettingsReader reader(&services_);
   if (!initial.has_value()) initial = co_await reader.TryRead();
   const bool is_current = initial.has_value();
-  InitialSettings::Values values = KeepOrRecall(std::move(initial)).For(login.id, database.id);
+  const LoginSettings known = KeepOrRecall(std::move(initial));
+  if (database.id == kDefaultDatabaseId) database.locale = known.default_locale;
+  InitialSettings::Values values = known.settings.For(login.id, database.id);
   if (connections_max_ > 0) values["max_connections"] = std::to_string(connections_max_);
   // A session keeps its version and isolation level. Root gets in even without a quorum.
   const bool knows_cluster = co_await AwaitClusterSettings(

@@ -10,7 +10,6 @@
 #include "sql/activity/activity.h"
 #include "sql/activity/cluster_view.h"
 #include "sql/activity/retry_watch.h"
-#include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/catalog.h"
 #include "sql/coordination/notification_backlog.h"
 #include "sql/services/advisory_locks.h"
@@ -21,6 +20,7 @@
 #include "sql/services/statistics.h"
 #include "sql/services/table_locks.h"
 #include "sql/session/session.h"
+#include "sql/session/state/lookups/initial_settings_reader.h"
 #include "sql/session/state/services.h"
 
 namespace steno::sql {
@@ -96,7 +96,7 @@ class SessionFactoryImpl final : public SessionFactory {
 
   // Keeps and returns the settings that a login has read. Without any, returns those kept last,
   // because root must get in to diagnose a cluster that has no quorum.
-  InitialSettings KeepOrRecall(std::optional<InitialSettings> read);
+  LoginSettings KeepOrRecall(std::optional<LoginSettings> read);
 
   const int connections_max_;
   const std::function<bool()> is_migrating_;
@@ -121,7 +121,7 @@ class SessionFactoryImpl final : public SessionFactory {
   const SessionServices services_;
   absl::Mutex mu_;
   Rng rng_ ABSL_GUARDED_BY(mu_);
-  InitialSettings initial_settings_ ABSL_GUARDED_BY(mu_);
+  LoginSettings initial_settings_ ABSL_GUARDED_BY(mu_);
   TaskScope own_sessions_;  // the last member: they use all others
 };
 

@@ -70,7 +70,8 @@ bool PointReadPath::TryExecute(const QuickCall& call, QuickAnswer* answer) try {
   if (!Begin()) return false;
   const PreparedPtr statement = Find(call);
   if (statement == nullptr) return false;
-  const ActiveStatement active(&state_.interrupt(), services_.memory, statement->source);
+  const ActiveStatement active(&state_.interrupt(), services_.memory,
+                               &state_.database().locale.rules, statement->source);
   state_.set_format_time(txn_.is_explicit() ? txn_.start_micros() : state_.Now());
   if (!TakeParameters(*statement, call) || !Answer(statement, /*simple=*/false, answer))
     return false;
@@ -94,7 +95,8 @@ bool PointReadPath::TryQuery(std::string_view sql, QuickAnswer* answer) try {
   if (!Begin() || sql.size() > kTextBytesMax) return false;
   // Query() takes it if it is not answered here.
   const auto source = std::make_shared<const std::string>(sql);
-  const ActiveStatement active(&state_.interrupt(), services_.memory, source);
+  const ActiveStatement active(&state_.interrupt(), services_.memory,
+                               &state_.database().locale.rules, source);
   found_cached_ = planner_.FindCached(source);
   const PreparedPtr statement = *found_cached_;
   if (statement == nullptr || statement->quick == nullptr || !planner_.HasPlan(*statement))

@@ -98,6 +98,7 @@ SqlStatus SessionImpl::Start(const std::map<std::string, std::string>& initial) 
     // Subscriptions and the node's other own sessions always send UTF-8.
     if (has_client || name != "client_encoding") settings.SetInitial(name, value);
   }
+  SetLocale(state_.database().locale, &state_);
   RETURN_IF_ERROR(ApplyStartupParameters(state_.options().settings, &settings));
   state_.RefreshFormat();
   settings.TakeChanged();  // the client is told all of them
@@ -110,7 +111,8 @@ Task<SqlStatus> SessionImpl::Query(std::string sql, ResultSink* sink) {
   const auto text = std::make_shared<const std::string>(std::move(sql));
   const int64_t began = state_.Now();
   state_.activity().Begin(text, began);
-  const ActiveStatement active(&state_.interrupt(), state_.services().memory, text);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               &state_.database().locale.rules, text);
   if (state_.options().replication) co_await state_.calls().replication().EndExportedSnapshot();
   Task<SqlStatus> run = state_.options().replication && IsReplicationCommand(*text)
                             ? RunReplicationCommand(*text, sink, &state_)
@@ -205,7 +207,8 @@ Task<SqlStatus> SessionImpl::ParseText(std::string name, std::string sql, const 
   SendPendingTag();
   state_.interrupt().Arm();
   const auto source = std::make_shared<const std::string>(std::move(sql));
-  const ActiveStatement active(&state_.interrupt(), state_.services().memory, source);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               &state_.database().locale.rules, source);
   state_.StartDeadline();
   SqlStatus status = co_await Prepare(name, source, own, std::move(parameter_types));
   if (!status.has_value()) {
@@ -281,6 +284,7 @@ Task<SqlStatus> SessionImpl::Bind(std::string portal, std::string statement,
   const PreparedPtr prepared = statements_.FindToBind(statement);
   made.statement = prepared;
   const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               &state_.database().locale.rules,
                                made.statement == nullptr ? nullptr : made.statement->source);
   const SqlStatus status = co_await AddPortal(std::move(made), std::move(statement),
                                               std::move(formats), std::move(parameters));
@@ -374,7 +378,8 @@ Task<Outcome> SessionImpl::Execute(std::string portal, int64_t max_rows, ResultS
   const std::shared_ptr<const std::string> source = (*found)->statement->source;
   const int64_t began = state_.Now();
   state_.activity().Begin(source, began);
-  const ActiveStatement active(&state_.interrupt(), state_.services().memory, source);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               &state_.database().locale.rules, source);
   ResultBuffer out(sink, /*simple=*/false);
   Outcome outcome = co_await RunPortal(*found, max_rows, &out);
   if (source != nullptr) monitor_.LogIfSlow(*source, began);
@@ -465,12 +470,14 @@ Task<SqlStatus> SessionImpl::TakeViewForPortals() {
 Task<SqlStatus> SessionImpl::Flush() {
   SendPendingTag();
   if (!portals_.LackView()) co_return SqlStatus();
-  const ActiveStatement active(&state_.interrupt(), state_.services().memory, nullptr);
+  const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               &state_.database().locale.rules, nullptr);
   co_return co_await TakeViewForPortals();
 }
 
 Task<SqlStatus> SessionImpl::Sync() {
   const ActiveStatement active(&state_.interrupt(), state_.services().memory,
+                               &state_.database().locale.rules,
                                pending_.has_value() ? pending_->source : nullptr);
   SqlStatus status = co_await EndPipeline();
   // A failed pipeline or retry has left its transaction open.

@@ -17,7 +17,7 @@ namespace {
 
 // Equality that finds NULLs too, as array_remove and array_position do.
 bool NotDistinct(TypeId type, const Datum& a, const Datum& b) {
-  return CompareNullsLast(type, a, b) == 0;
+  return a.is_null() || b.is_null() ? a.is_null() == b.is_null() : AreEqual(type, a, b);
 }
 
 SqlStatus CheckOneDimension(const ArrayValue& v, std::string_view message) {

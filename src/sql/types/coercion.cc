@@ -7,6 +7,7 @@
 #include "sql/types/implicit_casts.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -326,18 +327,14 @@ Collation CommonCollation(std::span<const Type> types) {
     if (common != Collation::kDefault) return kOpenCollation;
     common = one;
   }
+  // The "C" of a name yields to any other collation.
+  for (const Type type : types) {
+    if (common == Collation::kDefault) common = RulesOfValues(type.id);
+  }
   return common;
 }
 
-SqlResult<Type> CommonType(std::span<const Type> types, std::string_view construct) {
-  CHECK(!types.empty());
-  if (const Collation collation = CommonCollation(types); collation != Collation::kDefault) {
-    std::vector<Type> plain(types.begin(), types.end());
-    for (Type& type : plain) type = Uncollated(type);
-    ASSIGN_OR_RETURN(Type common, CommonType(plain, construct));
-    if (IsCollatable(common.id)) common.id = WithCollation(common.id, collation);
-    return common;
-  }
+static SqlResult<Type> CommonPlainType(std::span<const Type> types, std::string_view construct) {
   // One type everywhere, modifier included, is the answer, unless it is unknown.
   if (types[0].id != TypeId::kUnknown &&
       std::all_of(types.begin(), types.end(), [&](Type t) { return t.id == types[0].id; })) {
@@ -380,6 +377,17 @@ SqlResult<Type> CommonType(std::span<const Type> types, std::string_view constru
     if (type != result) result.typmod = -1;
   }
   return result;
+}
+
+SqlResult<Type> CommonType(std::span<const Type> types, std::string_view construct) {
+  CHECK(!types.empty());
+  const Collation collation = CommonCollation(types);
+  if (collation == Collation::kDefault) return CommonPlainType(types, construct);
+  std::vector<Type> plain(types.begin(), types.end());
+  for (Type& type : plain) type = Uncollated(type);
+  ASSIGN_OR_RETURN(Type common, CommonPlainType(plain, construct));
+  if (IsCollatable(common.id)) common.id = WithCollation(common.id, collation);
+  return common;
 }
 
 OverloadResult ResolveOverload(std::span<const TypeId> arguments,

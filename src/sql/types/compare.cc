@@ -11,9 +11,11 @@
 #include "sql/types/money.h"
 #include "sql/types/network/network.h"
 #include "sql/types/numeric/numeric.h"
+#include "sql/types/range/multirange.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/tid.h"
@@ -53,8 +55,21 @@ int CompareUnordered(TypeId type, const Datum& a, const Datum& b) {
   const bool strings = a.kind() == Datum::Kind::kString && b.kind() == Datum::Kind::kString;
   return strings ? CompareString(type, a, b) : 0;
 }
+int CompareInDatabase(std::string_view a, std::string_view b) {
+  const TextRules rules = CurrentTextRules();
+  if (!rules.sorts_by_language()) return a.compare(b);
+  return a == b ? 0 : CompareTexts(rules.order, a, b);
+}
+int CompareText(TypeId, const Datum& a, const Datum& b) {
+  return CompareInDatabase(a.as_string(), b.as_string());
+}
 int CompareBpchar(TypeId, const Datum& a, const Datum& b) {
-  return StripTrailingBlanks(a.as_string()).compare(StripTrailingBlanks(b.as_string()));
+  return CompareInDatabase(StripTrailingBlanks(a.as_string()), StripTrailingBlanks(b.as_string()));
+}
+int CompareTextRanges(TypeId type, const Datum& a, const Datum& b) {
+  const TextRules rules = CurrentTextRules();
+  if (!rules.sorts_by_language()) return OpsOf(type)->compare(type, a, b);
+  return KeyOfTextRanges(type, a, rules.order).compare(KeyOfTextRanges(type, b, rules.order));
 }
 int CompareCollated(TypeId type, const Datum& a, const Datum& b) {
   std::string_view x = a.as_string();
@@ -65,8 +80,11 @@ int CompareCollated(TypeId type, const Datum& a, const Datum& b) {
   }
   return x == y ? 0 : CompareTexts(CollationOf(type), x, y);
 }
+std::string FoldedCitext(const Datum& value) {
+  return FoldCase(value.as_string(), CurrentTextRules().letters);
+}
 int CompareCitext(TypeId, const Datum& a, const Datum& b) {
-  return FoldCase(a.as_string()).compare(FoldCase(b.as_string()));
+  return CompareInDatabase(FoldedCitext(a), FoldedCitext(b));
 }
 int CompareNumeric(TypeId, const Datum& a, const Datum& b) {
   return Numeric::Compare(a.as_numeric(), b.as_numeric());
@@ -92,7 +110,7 @@ int CompareUuid(TypeId, const Datum& a, const Datum& b) {
 
 // Values do not know of the collation that they are compared by.
 TypeId ElementIn(TypeId type, const ArrayValue& v) {
-  return IsCollated(type) ? ElementOf(type) : v.element;
+  return IsCollatable(type) ? ElementOf(type) : v.element;
 }
 
 int CompareArray(TypeId type, const Datum& a, const Datum& b) {
@@ -168,7 +186,7 @@ int CompareJsonb(TypeId, const Datum& a, const Datum& b) {
   const bool x_empty = x->kind == JsonValue::Kind::kArray && x->items.empty();
   const bool y_empty = y->kind == JsonValue::Kind::kArray && y->items.empty();
   if (x_empty || y_empty) return static_cast<int>(y_empty) - static_cast<int>(x_empty);
-  return CompareJson(*x, *y);
+  return CompareJson(*x, *y, CurrentTextRules().order);
 }
 
 enum class Family {
@@ -177,6 +195,7 @@ enum class Family {
   kBool,
   kDouble,
   kString,
+  kText,
   kBpchar,
   kCollated,
   kCitext,
@@ -212,8 +231,9 @@ Family FamilyOf(TypeId type) {
     case TypeId::kFloat8:
       return Family::kDouble;
     case TypeId::kText:
-    case TypeId::kPgNodeTree:
     case TypeId::kVarchar:
+      return Family::kText;
+    case TypeId::kPgNodeTree:
     case TypeId::kName:
     case TypeId::kChar:
     case TypeId::kBytea:
@@ -310,6 +330,8 @@ CompareFn ComparatorFor(TypeId type) {
       return CompareDouble;
     case Family::kString:
       return CompareString;
+    case Family::kText:
+      return CompareText;
     case Family::kBpchar:
       return CompareBpchar;
     case Family::kCollated:
@@ -331,7 +353,7 @@ CompareFn ComparatorFor(TypeId type) {
     case Family::kJsonb:
       return CompareJsonb;
     case Family::kByOps:
-      return OpsOf(type)->compare;
+      return HasTextBounds(type) ? CompareTextRanges : OpsOf(type)->compare;
     case Family::kNone:
       break;
   }
@@ -345,6 +367,13 @@ int Compare(TypeId type, const Datum& a, const Datum& b) {
     return ThreeWay(a.as_int(), b.as_int());
   }
   return ComparatorFor(type)(type, a, b);
+}
+
+bool AreEqual(TypeId type, const Datum& a, const Datum& b) {
+  if (type == TypeId::kText || type == TypeId::kVarchar) return a.as_string() == b.as_string();
+  if (type == TypeId::kBpchar)
+    return StripTrailingBlanks(a.as_string()) == StripTrailingBlanks(b.as_string());
+  return type == kCitextType ? FoldedCitext(a) == FoldedCitext(b) : Compare(type, a, b) == 0;
 }
 
 int CompareNullsLast(TypeId type, const Datum& a, const Datum& b) {
@@ -366,13 +395,14 @@ size_t Hash(TypeId type, const Datum& value) {
     case Family::kDouble:
       return HashDouble(value.as_double());
     case Family::kString:
+    case Family::kText:
       return HashString(value.as_string());
     case Family::kBpchar:
       return HashString(StripTrailingBlanks(value.as_string()));
     case Family::kCollated:
       return HashCollated(type, value.as_string());
     case Family::kCitext:
-      return HashString(FoldCase(value.as_string()));
+      return HashString(FoldedCitext(value));
     case Family::kNumeric:
       return value.as_numeric().Hash();
     case Family::kInterval: {

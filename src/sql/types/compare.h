@@ -2,7 +2,8 @@
 // with it.
 //
 //   float, numeric   NaN equals NaN and is above everything; -0 equals 0
-//   text, name       by bytes (collation "C"); bpchar without its trailing blanks
+//   text             by its collation, or the database's (text/current_rules.h); bpchar without
+//                    its trailing blanks; name by bytes
 //   interval         by microseconds, a month as 30 days: '1 mon' equals '30 days'
 //   timetz           by the moment in UTC, then by zone
 //   arrays, records  element by element (NULL last), then by length
@@ -26,6 +27,9 @@ int Compare(TypeId type, const Datum& a, const Datum& b);
 // The same with NULL as the highest value and equal to itself: the order of keys and of ORDER BY's
 // defaults.
 int CompareNullsLast(TypeId type, const Datum& a, const Datum& b);
+
+// The same as Compare() == 0, but never slowed by the database's collation for a text.
+bool AreEqual(TypeId type, const Datum& a, const Datum& b);
 
 // Resolves the type once, for loops.
 using CompareFn = int (*)(TypeId, const Datum&, const Datum&);

@@ -126,31 +126,36 @@ __int128 IntervalKeySpan(const Interval& v) {
   return (static_cast<__int128>(v.months) * 30 + v.days) * kMicrosPerDay + v.micros;
 }
 
-// The type that says how a key is written: texts that compare by bytes have the keys of those
-// without a collation.
-TypeId KeyTypeOf(TypeId type) {
-  return IsCollated(type) && ComparesBytes(CollationOf(type)) ? Uncollated(type) : type;
+// Returns it with the type that says how the key is written. A text's is collated if, and only if,
+// the text sorts by a language.
+KeyType Resolved(KeyType key) {
+  const TypeId id = key.type.id;
+  if (IsCollated(id))
+    return BytewiseKey(ComparesBytes(CollationOf(id)) ? Uncollated(key.type) : key.type);
+  const bool is_text = id == TypeId::kText || id == TypeId::kVarchar || id == TypeId::kBpchar;
+  if (is_text && key.rules.sorts_by_language()) key.type.id = WithCollation(id, key.rules.order);
+  return key;
 }
 
-void EncodePayload(TypeId type, const Datum& value, std::string* out);
+bool HasSortKeyOfRanges(KeyType key) {
+  return key.rules.sorts_by_language() && HasTextBounds(key.type.id);
+}
 
-// By the rules of a language: its sort key, and behind that the text if it is to decide among equal
-// ones.
+void EncodePayload(KeyType key, const Datum& value, std::string* out);
+
 void EncodeCollated(TypeId type, std::string_view text, std::string* out) {
   if (Uncollated(type) == TypeId::kBpchar) text = StripTrailingBlanks(text);
-  std::string key;
-  AppendSortKey(CollationOf(type), text, &key);
-  EncodeBytes(key, out);
-  if (IsDeterministic(CollationOf(type))) EncodeBytes(text, out);
+  AppendTextKey(CollationOf(type), text, out);
 }
 
 // Values do not know of the collation of their type.
-TypeId StoredElementType(TypeId type, const ArrayValue& v) {
-  return IsCollated(type) ? ElementOf(type) : v.element;
+KeyType KeyOfElements(KeyType array, const ArrayValue& v) {
+  const TypeId id = array.type.id;
+  return {Type{IsCollatable(id) ? ElementOf(id) : v.element, array.type.typmod}, array.rules};
 }
 
-void EncodeArray(TypeId type, const ArrayValue& v, std::string* out) {
-  const TypeId inner = StoredElementType(type, v);
+void EncodeArray(KeyType key, const ArrayValue& v, std::string* out) {
+  const KeyType inner = KeyOfElements(key, v);
   for (const Datum& element : v.elements) {
     out->push_back(element.is_null() ? kArrayNull : kArrayElement);
     if (!element.is_null()) EncodePayload(inner, element, out);
@@ -163,8 +168,9 @@ void EncodeArray(TypeId type, const ArrayValue& v, std::string* out) {
   }
 }
 
-void EncodePayload(TypeId type, const Datum& value, std::string* out) {
-  type = KeyTypeOf(type);
+void EncodePayload(KeyType key, const Datum& value, std::string* out) {
+  key = Resolved(key);
+  const TypeId type = key.type.id;
   switch (FormOf(type)) {
     case Form::kBool:
       out->push_back(value.as_bool() ? '\x01' : '\x00');
@@ -176,13 +182,14 @@ void EncodePayload(TypeId type, const Datum& value, std::string* out) {
       EncodeDouble(value.as_double(), out);
       return;
     case Form::kBytes:
+      if (HasSortKeyOfRanges(key)) EncodeBytes(KeyOfTextRanges(type, value, key.rules.order), out);
       EncodeBytes(KeyBytesOf(type, value.as_string()), out);
       return;
     case Form::kCollated:
       EncodeCollated(type, value.as_string(), out);
       return;
     case Form::kCitext:
-      EncodeBytes(FoldCase(value.as_string()), out);
+      AppendTextKey(key.rules.order, FoldCase(value.as_string(), key.rules.letters), out);
       return;
     case Form::kNumeric:
       EncodeNumericKey(value.as_numeric(), out);
@@ -205,12 +212,12 @@ void EncodePayload(TypeId type, const Datum& value, std::string* out) {
     case Form::kJsonb: {
       const SqlResult<JsonValue> document = ParseJson(value.as_string());
       CHECK(document.has_value());
-      return EncodeJsonKey(*document, out);
+      return EncodeJsonKey(*document, key.rules.order, out);
     }
     case Form::kVector:
       return EncodeBytes(vec::KeyOf(type, value), out);
     case Form::kArray:
-      EncodeArray(type, value.as_array(), out);
+      EncodeArray(key, value.as_array(), out);
       return;
     case Form::kNone:
       break;
@@ -218,7 +225,7 @@ void EncodePayload(TypeId type, const Datum& value, std::string* out) {
   CHECK(false) << "no key of type " << type;
 }
 
-bool DecodePayload(Type type, std::string_view* in, Datum* value);
+bool DecodePayload(KeyType key, std::string_view* in, Datum* value);
 
 bool DecodeByte(std::string_view* in, char* c) {
   if (in->empty()) return false;
@@ -227,16 +234,16 @@ bool DecodeByte(std::string_view* in, char* c) {
   return true;
 }
 
-bool DecodeArray(Type type, std::string_view* in, Datum* value) {
+bool DecodeArray(KeyType key, std::string_view* in, Datum* value) {
   ArrayValue v;
-  v.element = ElementOf(type.id);
+  v.element = ElementOf(key.type.id);
   for (;;) {
     char marker;
     if (!DecodeByte(in, &marker)) return false;
     if (marker == kArrayEnd) break;
     Datum element;
     if (marker == kArrayElement) {
-      if (!DecodePayload(Type{v.element, type.typmod}, in, &element)) return false;
+      if (!DecodePayload(KeyOfElements(key, v), in, &element)) return false;
     } else if (marker != kArrayNull) {
       return false;
     }
@@ -307,16 +314,16 @@ bool Pad(Type type, std::string text, Datum* value) {
 }
 
 bool DecodeCollated(Type type, std::string_view* in, Datum* value) {
-  std::string key;
-  if (!DecodeBytes(in, &key)) return false;
   std::string text;
   if (!IsDeterministic(CollationOf(type.id))) {
+    std::string key;
+    if (!DecodeBytes(in, &key)) return false;
     // No text comes out of a sort key: who shows it shows its bytes.
     AppendBytea(key, FormatSettings::ByteaOutput::kHex, &text);
     *value = Datum::String(text);
     return true;
   }
-  if (!DecodeBytes(in, &text)) return false;
+  if (!SkipSortKey(CollationOf(type.id), in) || !DecodeBytes(in, &text)) return false;
   const bool padded = Uncollated(type.id) == TypeId::kBpchar && LengthOf(type).has_value();
   if (padded) return Pad(type, std::move(text), value);
   *value = Datum::String(text);
@@ -335,15 +342,27 @@ bool DecodeVectorKey(TypeId type, std::string_view* in, Datum* value) {
   return DecodeBytes(in, &key) && vec::FromKey(type, key, value);
 }
 
-bool DecodeJsonb(std::string_view* in, Datum* value) {
+bool DecodeBytesKey(KeyType key, std::string_view* in, Datum* value) {
+  const Type type = key.type;
+  std::string v;
+  if (std::string order; HasSortKeyOfRanges(key) && !DecodeBytes(in, &order)) return false;
+  if (!DecodeBytes(in, &v)) return false;
+  if (type.id == TypeId::kBpchar && LengthOf(type).has_value())
+    return Pad(type, std::move(v), value);
+  *value = Datum::String(ValueOfKeyBytes(type.id, std::move(v)));
+  return true;
+}
+
+bool DecodeJsonb(Collation order, std::string_view* in, Datum* value) {
   std::string text;
-  if (!DecodeJsonKey(in, &text)) return false;
+  if (!DecodeJsonKey(in, order, &text)) return false;
   *value = Datum::String(text);
   return true;
 }
 
-bool DecodePayload(Type type, std::string_view* in, Datum* value) {
-  type.id = KeyTypeOf(type.id);
+bool DecodePayload(KeyType key, std::string_view* in, Datum* value) {
+  key = Resolved(key);
+  const Type type = key.type;
   switch (FormOf(type.id)) {
     case Form::kBool:
       return DecodeBoolKey(in, value);
@@ -359,22 +378,15 @@ bool DecodePayload(Type type, std::string_view* in, Datum* value) {
       *value = Datum::Double(v);
       return true;
     }
-    case Form::kBytes: {
-      std::string v;
-      if (!DecodeBytes(in, &v)) return false;
-      if (type.id == TypeId::kBpchar && LengthOf(type).has_value()) {
-        return Pad(type, std::move(v), value);
-      }
-      *value = Datum::String(ValueOfKeyBytes(type.id, std::move(v)));
-      return true;
-    }
+    case Form::kBytes:
+      return DecodeBytesKey(key, in, value);
     case Form::kCollated:
       return DecodeCollated(type, in, value);
     case Form::kVector:
       return DecodeVectorKey(type.id, in, value);
     case Form::kCitext: {
       std::string v;
-      if (!DecodeBytes(in, &v)) return false;
+      if (!SkipSortKey(key.rules.order, in) || !DecodeBytes(in, &v)) return false;
       *value = Datum::String(v);
       return true;
     }
@@ -401,17 +413,17 @@ bool DecodePayload(Type type, std::string_view* in, Datum* value) {
     case Form::kTimeTz:
       return DecodeTimeTz(in, value);
     case Form::kJsonb:
-      return DecodeJsonb(in, value);
+      return DecodeJsonb(key.rules.order, in, value);
     case Form::kArray:
-      return DecodeArray(type, in, value);
+      return DecodeArray(key, in, value);
     case Form::kNone:
       break;
   }
   return false;
 }
 
-bool SameArray(Type type, const ArrayValue& v) {
-  const Type inner{StoredElementType(type.id, v), type.typmod};
+bool SameArray(KeyType key, const ArrayValue& v) {
+  const KeyType inner = KeyOfElements(key, v);
   for (const Datum& element : v.elements) {
     if (!element.is_null() && KeyLosesDatum(inner, element)) return false;
   }
@@ -435,25 +447,25 @@ bool HasIntegerKey(TypeId type) {
   return FormOf(type) == Form::kInt;
 }
 
-void EncodeKeyColumn(Type type, const Datum& value, bool descending, std::string* out) {
+void EncodeKeyColumn(KeyType key, const Datum& value, bool descending, std::string* out) {
   const size_t from = out->size();
   if (value.is_null()) {
     out->push_back(kNullMarker);
   } else {
     out->push_back(kNotNullMarker);
-    EncodePayload(type.id, value, out);
+    EncodePayload(key, value, out);
   }
   if (descending) InvertTail(from, out);
 }
 
-bool DecodeKeyColumn(Type type, bool descending, std::string_view* in, Datum* value) {
+bool DecodeKeyColumn(KeyType key, bool descending, std::string_view* in, Datum* value) {
   if (descending) {
     // Where the column ends shows only after decoding, so all that is left is complemented. Keys
     // are short.
     std::string inverted(*in);
     InvertTail(0, &inverted);
     std::string_view rest = inverted;
-    if (!DecodeKeyColumn(type, /*descending=*/false, &rest, value)) return false;
+    if (!DecodeKeyColumn(key, /*descending=*/false, &rest, value)) return false;
     in->remove_prefix(inverted.size() - rest.size());
     return true;
   }
@@ -462,20 +474,30 @@ bool DecodeKeyColumn(Type type, bool descending, std::string_view* in, Datum* va
   if (!DecodeByte(&rest, &marker)) return false;
   if (marker == kNullMarker) {
     *value = Datum();
-  } else if (marker != kNotNullMarker || !DecodePayload(type, &rest, value)) {
+  } else if (marker != kNotNullMarker || !DecodePayload(key, &rest, value)) {
     return false;
   }
   *in = rest;
   return true;
 }
 
-bool SkipKeyColumn(Type type, bool descending, std::string_view* in) {
+bool SkipKeyColumn(KeyType key, bool descending, std::string_view* in) {
   Datum ignored;
-  return DecodeKeyColumn(type, descending, in, &ignored);
+  return DecodeKeyColumn(key, descending, in, &ignored);
+}
+
+Collation IcuRulesOf(KeyType key) {
+  key = Resolved(key);
+  const TypeId id = key.type.id;
+  if (IsCollated(id) || key.rules == TextRules()) return CollationOf(id);
+  if (IsTrueArray(id)) return IcuRulesOf({Type{ElementOf(id)}, key.rules});
+  if (id == kCitextType && !ComparesBytes(key.rules.letters)) return key.rules.letters;
+  const bool has_texts = id == kCitextType || id == TypeId::kJsonb || HasTextBounds(id);
+  return has_texts ? key.rules.order : Collation::kDefault;
 }
 
 bool KeyMayLose(Type type) {
-  type.id = KeyTypeOf(type.id);
+  type = Resolved(BytewiseKey(type)).type;
   switch (FormOf(type.id)) {
     case Form::kDouble:
     case Form::kNumeric:
@@ -499,12 +521,13 @@ bool KeyMayLose(Type type) {
   return true;
 }
 
-bool KeyLosesDatum(Type type, const Datum& value) {
+bool KeyLosesDatum(KeyType key_type, const Datum& value) {
   if (value.is_null()) return false;
-  type.id = KeyTypeOf(type.id);
+  key_type = Resolved(key_type);
+  const Type type = key_type.type;
   switch (FormOf(type.id)) {
     case Form::kCitext:
-      return FoldCase(value.as_string()) != value.as_string();
+      return FoldCase(value.as_string(), key_type.rules.letters) != value.as_string();
     case Form::kJsonb:
       return value.as_string().find('.') != std::string_view::npos;
     case Form::kCollated:
@@ -530,13 +553,13 @@ bool KeyLosesDatum(Type type, const Datum& value) {
     case Form::kInterval: {
       const Interval& v = value.as_interval();
       std::string key;
-      EncodePayload(type.id, value, &key);
+      EncodePayload(key_type, value, &key);
       std::string_view in = key;
       Datum decoded;
       return !DecodeInterval(&in, &decoded) || decoded.as_interval() != v;
     }
     case Form::kArray:
-      return !SameArray(type, value.as_array());
+      return !SameArray(key_type, value.as_array());
     case Form::kBool:
     case Form::kInt:
     case Form::kUuid:

@@ -11,7 +11,11 @@
 //   floats   := 8 bytes; text, bytea, name, varchar, bpchar (trailing blanks cut), and an enum's
 //               place := escaped bytes
 //   text by the rules of a language := its sort key, then (if they are deterministic) itself; both
-//               escaped bytes; citext := its small letters
+//               escaped bytes. The rules are those of its type, or else of its database, which
+//               also hold for the texts in arrays and jsonb
+//   citext   := its small letters, as a text
+//   range    := its value, escaped; if its bounds are texts in a language's order, after the same
+//               with the bounds as such keys
 //   numeric  := 0x10 -Infinity | 0x20 negative | 0x30 zero | 0x40 positive | 0x50 Infinity
 //             | 0x60 NaN; then, for a value 0.d1d2d3... * 100^e: e, then base-100 digits as 2d+1,
 //               the last as 2d; all complemented for negatives
@@ -39,6 +43,7 @@
 
 #include "sql/types/batch.h"
 #include "sql/types/datum.h"
+#include "sql/types/text_rules.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -52,17 +57,19 @@ inline bool HasOrderedKeys(TypeId type) {
 // Whether all of their payloads are integers of 8 bytes.
 bool HasIntegerKey(TypeId type);
 
-// REQUIRES: IsKeyType(type.id).
-void EncodeKeyColumn(Type type, const Datum& value, bool descending, std::string* out);
+// REQUIRES: IsKeyType(key.type.id).
+void EncodeKeyColumn(KeyType key, const Datum& value, bool descending, std::string* out);
 // Takes one column off the front of *in.
-bool DecodeKeyColumn(Type type, bool descending, std::string_view* in, Datum* value);
+bool DecodeKeyColumn(KeyType key, bool descending, std::string_view* in, Datum* value);
 // Steps over one column without building it.
-bool SkipKeyColumn(Type type, bool descending, std::string_view* in);
+bool SkipKeyColumn(KeyType key, bool descending, std::string_view* in);
 
 // Whether decoding the key of `value` gives something else than `value` (equal, but not the same).
-bool KeyLosesDatum(Type type, const Datum& value);
+bool KeyLosesDatum(KeyType key, const Datum& value);
 // Whether there are such values of the type.
 bool KeyMayLose(Type type);
+// Returns the rules of ICU that the keys depend on; kDefault if they depend on none.
+Collation IcuRulesOf(KeyType key);
 
 struct ValueColumn {
   uint32_t id;

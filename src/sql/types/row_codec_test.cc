@@ -49,8 +49,8 @@ class CodecRunner : public datadriven::Runner {
     for (const std::string_view line : lines) {
       const Datum value = line == "NULL" ? Datum() : TextIn(type, line).value();
       std::string key;
-      EncodeKeyColumn(type, value, descending, &key);
-      StrAppend(&out, Hex(key), KeyLosesDatum(type, value) ? " lossy\n" : "\n");
+      EncodeKeyColumn(BytewiseKey(type), value, descending, &key);
+      StrAppend(&out, Hex(key), KeyLosesDatum(BytewiseKey(type), value) ? " lossy\n" : "\n");
     }
     return out;
   }
@@ -98,8 +98,8 @@ TEST(RowCodecProperties, KeyOrderIsValueOrder) {
       for (const bool descending : {false, true}) {
         std::string x;
         std::string y;
-        EncodeKeyColumn(type, a, descending, &x);
-        EncodeKeyColumn(type, b, descending, &y);
+        EncodeKeyColumn(BytewiseKey(type), a, descending, &x);
+        EncodeKeyColumn(BytewiseKey(type), b, descending, &y);
         ASSERT_EQ(Sign(x.compare(y)), descending ? -expected : expected)
             << type << " " << Text(type, a) << " / " << Text(type, b);
         // No key is a prefix of another: concatenated columns order as the tuple.
@@ -117,17 +117,18 @@ TEST(RowCodecProperties, KeysDecode) {
       const Datum value = RandomOrNull(type, &rng);
       const bool descending = rng.Chance(1, 2);
       std::string key;
-      EncodeKeyColumn(type, value, descending, &key);
+      EncodeKeyColumn(BytewiseKey(type), value, descending, &key);
       key += "rest";
       std::string_view in = key;
       Datum decoded;
-      ASSERT_TRUE(DecodeKeyColumn(type, descending, &in, &decoded)) << type << Text(type, value);
+      ASSERT_TRUE(DecodeKeyColumn(BytewiseKey(type), descending, &in, &decoded))
+          << type << Text(type, value);
       ASSERT_EQ(in, "rest");
       ASSERT_EQ(CompareNullsLast(type.id, value, decoded), 0) << type << " " << Text(type, value);
       const bool same = Text(type, value) == Text(type, decoded);
-      ASSERT_EQ(same, !KeyLosesDatum(type, value)) << type << " " << Text(type, value);
+      ASSERT_EQ(same, !KeyLosesDatum(BytewiseKey(type), value)) << type << " " << Text(type, value);
       in = key;
-      ASSERT_TRUE(SkipKeyColumn(type, descending, &in));
+      ASSERT_TRUE(SkipKeyColumn(BytewiseKey(type), descending, &in));
       ASSERT_EQ(in, "rest");
     }
   }
@@ -139,10 +140,10 @@ TEST(RowCodecProperties, KeysOfTheLongestIntervalsDecode) {
       for (const int64_t micros : {INT64_MIN, int64_t{-1}, int64_t{0}, INT64_MAX}) {
         const Datum value = Datum::FromInterval({micros, days, months});
         std::string key;
-        EncodeKeyColumn(Type{TypeId::kInterval}, value, false, &key);
+        EncodeKeyColumn(BytewiseKey(Type{TypeId::kInterval}), value, false, &key);
         std::string_view in = key;
         Datum decoded;
-        ASSERT_TRUE(DecodeKeyColumn(Type{TypeId::kInterval}, false, &in, &decoded))
+        ASSERT_TRUE(DecodeKeyColumn(BytewiseKey(Type{TypeId::kInterval}), false, &in, &decoded))
             << months << " months " << days << " days " << micros;
         ASSERT_EQ(Compare(TypeId::kInterval, decoded, value), 0);
       }
@@ -200,7 +201,7 @@ TEST(RowCodecProperties, SurvivesDamage) {
     const Type type = types[rng.Below(types.size())];
     const Datum value = RandomOrNull(type, &rng);
     std::string key;
-    EncodeKeyColumn(type, value, false, &key);
+    EncodeKeyColumn(BytewiseKey(type), value, false, &key);
     std::string tuple = EncodeValueColumns(std::vector<ValueColumn>{{1, value}, {3, value}});
     for (std::string* bytes : {&key, &tuple}) {
       if (bytes->empty()) continue;
@@ -209,7 +210,7 @@ TEST(RowCodecProperties, SurvivesDamage) {
     }
     std::string_view in = key;
     Datum decoded;
-    if (DecodeKeyColumn(type, false, &in, &decoded)) {
+    if (DecodeKeyColumn(BytewiseKey(type), false, &in, &decoded)) {
       ASSERT_TRUE(key.ends_with(in));
     } else {
       ASSERT_EQ(in, key);

@@ -48,6 +48,7 @@ SqlResult<RowRules> RulesOf(const TableDescriptor& table, CatalogView* view) {
 
 SqlResult<RowRules> RulesOf(const TableDescriptor& table, const std::set<std::string>& uncoerced,
                             CatalogView* view) {
+  RETURN_IF_ERROR(CheckTextRules(table));
   RETURN_IF_ERROR(CheckCurrentKeys(table, /*writes=*/true));
   const ColumnFilter is_uncoerced = [&](const ColumnDescriptor& column) {
     return column.computed || uncoerced.contains(column.name);

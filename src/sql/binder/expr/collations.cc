@@ -15,6 +15,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation_names.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -28,15 +29,6 @@ SqlError NoCollation(const ast::Names& name) {
                       "collation \"" + full + "\" for encoding \"UTF8\" does not exist");
 }
 
-// Whether the number names rules: users can write any in the place of a stored name.
-bool AreRules(uint32_t bits) {
-  constexpr uint32_t kTypeBits = 7;
-  const Collation rules{bits};
-  if (ComparesBytes(rules)) return rules == Collation::kDefault || rules == kCCollation;
-  const uint32_t behind = bits - static_cast<uint32_t>(CollationOfLocale(0));
-  return (bits & kTypeBits) == 0 && behind >> kCollationLocaleShift < IcuLocales().size();
-}
-
 // Stored expressions have both in the place of the name: "16408.6291456". nullopt: they do not.
 std::optional<FoundCollation> ReadStored(std::string_view text) {
   FoundCollation found;
@@ -45,7 +37,8 @@ std::optional<FoundCollation> ReadStored(std::string_view text) {
   const auto oid = std::from_chars(begin, end, found.oid);
   uint32_t rules = 0;
   if (oid.ptr != end) std::from_chars(oid.ptr + 1, end, rules);
-  if (!AreRules(rules)) return std::nullopt;
+  // Users can write any number there.
+  if (!AreKnownRules(Collation{rules})) return std::nullopt;
   found.rules = Collation{rules};
   return found;
 }
@@ -173,15 +166,18 @@ SqlResult<bool> IgnoresDeclaredC(const BindContext& context) {
   return FollowsOldNames(context.view);
 }
 
+// "C.utf8" and its copies have the default rules, which are theirs only in a database of C.UTF-8.
+FoundCollation InCurrentDatabase(DescriptorId oid, Collation rules) {
+  const bool differs = rules == Collation::kDefault && oid != kDefaultCollationOid &&
+                       CurrentTextRules() != TextRules();
+  return {oid, differs ? kCodePointCollation : rules};
+}
+
 bool IsDefinition(const BindContext& context) {
   return context.mode.prints() || context.names != nullptr;
 }
 
 }  // namespace
-
-FoundCollation DefaultCollation(const CatalogView* /*view*/) {
-  return {kDefaultCollationOid, Collation::kDefault};
-}
 
 SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* written,
                              ExprList* args) {
@@ -203,7 +199,15 @@ SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* writ
 SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function, Collation rules,
                               ExprList* args) {
   const bool is_ilike = SearchOf(function) == "ILIKE";
-  if (context.mode.in_stored_text || (!is_ilike && !TakesRegex(function))) return {};
+  if (!is_ilike && !TakesRegex(function)) return {};
+  // Release 0.5 has no such database, so there stored text has no older meaning to keep.
+  if (const TextRules database = CurrentTextRules(); database != TextRules()) {
+    if (rules != Collation::kDefault) (*args)[1] = WithRules((*args)[1], rules);
+    if (rules != Collation::kDefault || database.sorts_by_language() ||
+        database.letters == kCCollation)
+      return {};
+  }
+  if (context.mode.in_stored_text) return {};
   ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
   if (rules != kCCollation && !place.has_value()) return {};
   const bool may_differ = PatternMayDiffer(function, *args);
@@ -241,22 +245,19 @@ SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* vie
   if (schema == kByIdSchema) {
     const std::optional<FoundCollation> stored = ReadStored(name.back());
     if (!stored.has_value()) return NoCollation(name);
-    return *stored;
+    return InCurrentDatabase(stored->oid, stored->rules);
   }
   const NamedCollation* const known = FindNamedCollation(name.back());
   if (view == nullptr) {
     if (known == nullptr || (!schema.empty() && schema != kSystemSchema)) return NoCollation(name);
-    return FoundCollation{known->oid, known->rules};
+    return InCurrentDatabase(known->oid, known->rules);
   }
   ASSIGN_OR_RETURN(const SchemaEntry found,
                    Resolver(view).Find(NameKind::kCollation, schema, CollationKey(name.back())));
   if (!found.exists()) return NoCollation(name);
-  if (!found.object.has_value()) {
-    if (known->oid == kDefaultCollationOid) return DefaultCollation(view);
-    return FoundCollation{known->oid, known->rules};
-  }
+  if (!found.object.has_value()) return InCurrentDatabase(known->oid, known->rules);
   const CollationPtr own = AsCollation(*found.object);
-  return FoundCollation{own->id, own->rules};
+  return InCurrentDatabase(own->id, own->rules);
 }
 
 SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
@@ -268,8 +269,11 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
       args->size() == 2 && of_texts ? FindCollatedOperator(TextOperatorOf(function)) : nullptr;
   if (comparison != nullptr) {
     if (rules == kOpenCollation) return OpenCollation("string comparison");
-    // "C" is how texts compare anyway, but an array can remember the collation of its elements.
-    const bool is_plain = rules == kCCollation && !IsTrueArray(args->front()->type.id);
+    // An array can remember the collation of its elements.
+    const bool by_bytes = ComparesBytes(rules) && !IsTrueArray(args->front()->type.id);
+    const bool is_plain = by_bytes && RulesOfKeys(rules) == Collation::kDefault;
+    // The usual equality is that of bytes, and leaves each side as its indexes have it.
+    if (by_bytes && !is_plain && (comparison->name == "=" || comparison->name == "<>")) return {};
     const Collation by = is_plain ? Collation::kDefault : rules;
     for (ExprPtr& arg : *args) arg = WithRules(arg, by);
     if (by != Collation::kDefault) call->function = comparison;

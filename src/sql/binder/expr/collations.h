@@ -17,8 +17,6 @@ struct FoundCollation {
   DescriptorId oid = 0;  // in pg_collation
   Collation rules = Collation::kDefault;
 };
-// The collation of a text that declares none, and the meaning of COLLATE "default".
-FoundCollation DefaultCollation(const CatalogView* view);
 
 // 42704 `collation "x" for encoding "UTF8" does not exist`. `view`: null where only the system's
 // collations can be named, and those of stored expressions.
@@ -32,7 +30,7 @@ SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args);
 // The same of the result alone, for aggregates and window functions.
 TypeId ResultBy(Collation rules, TypeId result);
 
-// A column with COLLATE "C" has the type of one without, since both sort by bytes. They differ in
+// Where both sort by bytes, a column with COLLATE "C" has the type of one without. They differ in
 // the case of letters, so a call that may change it gets the rules in the type of an argument. In a
 // definition that is written as a COLLATE, because stored text does not see the column's.
 SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* written,

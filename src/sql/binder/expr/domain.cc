@@ -15,6 +15,7 @@
 #include "sql/types/missing_types.h"
 #include "sql/types/own_types.h"
 #include "sql/types/text/collation_names.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -214,7 +215,7 @@ TableDescriptor ValueTable(Type base) {
   value.name = "value";
   value.type = base;
   if (CollationOf(base.id) == kCCollation) {
-    value.type = Uncollated(base);
+    value.type.id = WithCollation(base.id, RulesOfKeys(kCCollation));
     value.collation = kCCollationOid;
   }
   return table;

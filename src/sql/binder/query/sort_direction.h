@@ -4,6 +4,7 @@
 #include "sql/parser/ast_expr.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -20,7 +21,9 @@ inline SqlResult<bool> IsDescending(const ast::SortItem& item, TypeId key) {
                         "operator " + name + " is not a valid ordering operator")
         .At(item.expr->position);
   }
-  if (IsStringType(Uncollated(key)) && (!IsCollated(key) || ComparesBytes(CollationOf(key)))) {
+  const bool has_default = IsCollatable(key) && !IsCollated(key);
+  if (IsStringType(key) &&
+      ComparesBytes(has_default ? CurrentTextRules().order : CollationOf(key))) {
     return name == "~>~";
   }
   return errors::FeatureNotSupported("ORDER BY .. USING " + name +

@@ -40,6 +40,7 @@
 #include "sql/types/extension_types.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/collation_names.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
@@ -164,8 +165,8 @@ SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
 // A standard body was bound when it was created, so it does not see the "C" of an argument. Indexes
 // may rely on release 0.5, in which it saw one that was written.
 SqlResult<ExprPtr> AsSeenByStandardBody(const BindContext& context, ExprPtr arg) {
-  const bool runs =
-      !context.mode.in_stored_text && !context.mode.prints() && context.names == nullptr;
+  const bool may_be_old = context.mode.in_stored_text && !CurrentTextRules().sorts_by_language();
+  const bool runs = !may_be_old && !context.mode.prints() && context.names == nullptr;
   if (runs && CollationOf(arg->type.id) == kCCollation) {
     ASSIGN_OR_RETURN(const bool follows_old, FollowsOldNames(context.view));
     // An explicit collation would show through the argument.

@@ -39,7 +39,7 @@ void AppendColumns(const TableDescriptor& table, const IndexDescriptor& index,
     if (encoded->empty() || ordinal < 0) return;
     const Type type = table.columns[static_cast<size_t>(ordinal)].type;
     Datum value;
-    if (!DecodeKeyColumn(type, part.descending, encoded, &value)) {
+    if (!DecodeKeyColumn(table.KeyTypeAt(ordinal), part.descending, encoded, &value)) {
       // A border need not be a whole key.
       *encoded = {};
       *out += "/...";

@@ -1,7 +1,12 @@
 // The databases that any role with CREATEDB may copy.
 #pragma once
 
+#include "runtime/task.h"
 #include "sql/catalog/descriptor.h"
+
+namespace steno::kv {
+class Txn;
+}
 
 namespace steno::sql {
 
@@ -11,6 +16,9 @@ inline constexpr char kTemplateDatabase[] = "template1";
 inline bool IsTemplate(const DatabaseDescriptor& database) {
   return database.is_template || database.name == kTemplateDatabase;
 }
+
+// Returns the locale of defaultdb, which is also that of template0.
+Task<SqlResult<DatabaseLocale>> ReadDefaultLocale(kv::Txn* txn);
 
 // The stored form of IS_TEMPLATE and ALLOW_CONNECTIONS; 0 for their defaults.
 inline uint8_t PackFlags(const DatabaseDescriptor& database) {

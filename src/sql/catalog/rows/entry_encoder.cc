@@ -13,6 +13,7 @@ namespace steno::sql {
 
 EntryEncoder::EntryEncoder(const TableDescriptor& table, const IndexDescriptor& index)
     : prefix_(kv::keys::IndexPrefix(table.key_id(), index.id)),
+      rules_(table.text_rules),
       unique_(index.unique),
       nulls_not_distinct_(index.nulls_not_distinct),
       parts_(PartsOf(table, index)) {
@@ -63,12 +64,12 @@ void EntryEncoder::Hold(const Part& part, bool if_lossy) {
 }
 
 // True if one of the columns is NULL.
-bool EntryEncoder::Append(const Parts& parts, std::span<const Datum> row, std::string* key) {
+bool EntryEncoder::Append(const Parts& parts, std::span<const Datum> row, std::string* key) const {
   bool has_null = false;
   for (const Part& part : parts) {
     const Datum& value = row[part.ordinal];
     has_null |= value.is_null();
-    EncodeKeyColumn(part.type, value, part.descending, key);
+    EncodeKeyColumn({part.type, rules_}, value, part.descending, key);
   }
   return has_null;
 }
@@ -90,7 +91,7 @@ void EntryEncoder::EncodeValue(std::span<const Datum> row, std::string* value,
   ValueEncoder encoder(std::move(*value));
   for (const Held& column : held_) {
     const Datum& datum = row[column.ordinal];
-    if (column.if_lossy && !KeyLosesDatum(column.type, datum)) continue;
+    if (column.if_lossy && !KeyLosesDatum({column.type, rules_}, datum)) continue;
     const bool is_float = column.type.id == TypeId::kFloat8 || column.type.id == TypeId::kFloat4;
     if (is_float && !datum.is_null() && std::isnan(datum.as_double()) &&
         std::ranges::count(primary_, column.id, &Part::id) > 0) {

@@ -46,9 +46,10 @@ class EntryEncoder {
 
   static Parts PartsOf(const TableDescriptor& table, const IndexDescriptor& index);
   void Hold(const Part& part, bool if_lossy);
-  static bool Append(const Parts& parts, std::span<const Datum> row, std::string* key);
+  bool Append(const Parts& parts, std::span<const Datum> row, std::string* key) const;
 
   const std::string prefix_;
+  const TextRules rules_;
   const bool unique_;
   const bool nulls_not_distinct_;
   const Parts parts_;

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "base/check.h"
 #include "base/encoding.h"
 #include "kv/api/keys.h"
@@ -15,6 +16,8 @@
 #include "sql/types/hstore.h"
 #include "sql/types/json/json_key.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/text/text_search.h"
 #include "sql/types/text/trigrams.h"
 #include "sql/types/text/ts_query.h"
@@ -33,8 +36,10 @@ constexpr char kEmptyArrayToken[] = "";
 constexpr char kJsonKeyTag = 'k';
 constexpr char kJsonPathTag = 'p';
 
-Type TypeOfPart(const TableDescriptor& table, const IndexColumn& part) {
-  return table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type;
+// Tokens are only compared for equality, so they need no sort keys.
+KeyType TypeOfPart(const TableDescriptor& table, const IndexColumn& part) {
+  return {table.KeyTypeAt(table.OrdinalOf(part.column_id)).type,
+          {.letters = table.text_rules.letters}};
 }
 
 std::string ShortToken(std::string token) {
@@ -51,16 +56,16 @@ kv::Key TokenKey(const kv::Key& prefix, size_t column, std::string token) {
   return key;
 }
 
-std::string ValueToken(Type type, const Datum& value) {
+std::string ValueToken(KeyType type, const Datum& value) {
   std::string token;
   EncodeKeyColumn(type, value, /*descending=*/false, &token);
   return token;
 }
 
-TokenList ElementTokens(Type array_type, const Datum& array) {
+TokenList ElementTokens(KeyType array_type, const Datum& array) {
   TokenList tokens;
   for (const Datum& element : array.as_array().elements) {
-    tokens.push_back(ValueToken(Type{ElementOf(array_type.id)}, element));
+    tokens.push_back(ValueToken({Type{ElementOf(array_type.type.id)}, array_type.rules}, element));
   }
   return tokens;
 }
@@ -74,7 +79,7 @@ void AppendPathTokens(const JsonValue& value, const std::string& path, TokenList
     AppendPathTokens(member.second, ShortToken(std::move(longer)), out);
   }
   if (value.kind == JsonValue::Kind::kArray || value.kind == JsonValue::Kind::kObject) return;
-  EncodeJsonKey(value, &out->emplace_back(path));
+  EncodeJsonKey(value, Collation::kDefault, &out->emplace_back(path));
 }
 
 TokenList JsonTokens(const Datum& value, bool with_keys) {
@@ -103,7 +108,7 @@ TokenList HstoreTokens(const Datum& value, bool with_keys) {
   return tokens;
 }
 
-TokenList TokensOf(Tokenizer tokenizer, Type type, const Datum& value) {
+TokenList TokensOf(Tokenizer tokenizer, KeyType type, const Datum& value) {
   TokenList tokens;
   switch (tokenizer) {
     case Tokenizer::kElements:
@@ -128,6 +133,20 @@ TokenList TokensOf(Tokenizer tokenizer, Type type, const Datum& value) {
   return tokens;
 }
 
+// Trigrams have Unicode's simple small letters. A language makes a few other letters equal, so
+// those must not narrow the search.
+TokenList TrigramsOfLikeIn(Collation letters, std::string_view pattern) {
+  if (ComparesBytes(letters)) return TrigramsOfLike(pattern);
+  const std::string lower = FoldCase(pattern, letters);
+  // In Lithuanian, the small letter of Ì begins with an i.
+  const char* const for_i = FoldCase("Ì", letters) == "ì" ? "i" : "%";
+  const std::string wide =
+      absl::StrReplaceAll(lower, {{"σ", "%"}, {"ς", "%"}, {"ı", "%"}, {"i", for_i}});
+  const bool may_escape_wildcard = wide != lower && lower.find('\\') != std::string::npos;
+  const bool has_dot_above = lower.find("\u0307") != std::string::npos;
+  return may_escape_wildcard || has_dot_above ? TokenList() : TrigramsOfLike(wide);
+}
+
 class TokenQueryMaker {
  public:
   TokenQueryMaker(kv::Key prefix, size_t column) : prefix_(std::move(prefix)), column_(column) {}
@@ -146,7 +165,7 @@ class TokenQueryMaker {
     return AtLeast(count, std::move(tokens));
   }
 
-  TokenQuery OfArray(std::string_view op, Type type, const Datum& value) const {
+  TokenQuery OfArray(std::string_view op, KeyType type, const Datum& value) const {
     TokenList tokens = ElementTokens(type, value);
     if (op == "<@" || (op == "=" && tokens.empty())) tokens.emplace_back(kEmptyArrayToken);
     return op == "&&" || op == "<@" ? Any(std::move(tokens)) : All(std::move(tokens));
@@ -185,9 +204,10 @@ class TokenQueryMaker {
     return stack.empty() ? Any({}) : std::move(stack.back());
   }
 
-  SqlResult<TokenQuery> OfText(std::string_view op, std::string_view text,
+  SqlResult<TokenQuery> OfText(std::string_view op, KeyType type, std::string_view text,
                                const FunctionHost* session) const {
-    if (op == "~~" || op == "~~*") return All(TrigramsOfLike(text));
+    if (op == "~~" && type.type.id != kCitextType) return All(TrigramsOfLike(text));
+    if (op == "~~" || op == "~~*") return All(TrigramsOfLikeIn(type.rules.letters, text));
     if (op == "~" || op == "~*") return All(TrigramsOfRegex(text));
     TokenList tokens = TrigramsOf(text);
     if (op == "=") return All(std::move(tokens));
@@ -222,7 +242,7 @@ bool IsOperatorAmong(std::string_view op, std::initializer_list<std::string_view
 
 Tokenizer TokenizerOf(const TableDescriptor& table, const IndexDescriptor& index,
                       const IndexColumn& part) {
-  const TypeId type = TypeOfPart(table, part).id;
+  const TypeId type = TypeOfPart(table, part).type.id;
   if (IsVectorMethod(MethodOf(index).name)) return Tokenizer::kNone;
   if (part.operator_class.ends_with("_trgm_ops")) return Tokenizer::kTrigrams;
   if (type == kTsVectorType) return Tokenizer::kLexemes;
@@ -235,6 +255,11 @@ Tokenizer TokenizerOf(const TableDescriptor& table, const IndexDescriptor& index
 }
 
 bool CanSearch(Tokenizer tokenizer, std::string_view op, TypeId column, TypeId value) {
+  // Such rules find no more values equal, and no more letters alike, than the tokens do.
+  if (ComparesBytes(CollationOf(column)) && ComparesBytes(CollationOf(value))) {
+    column = Uncollated(column);
+    value = Uncollated(value);
+  }
   switch (tokenizer) {
     case Tokenizer::kElements:
       return column == value && IsOperatorAmong(op, {"@>", "<@", "&&", "="});
@@ -291,7 +316,7 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
   const EvaluationScope scope;  // the tokens of a long value take many times its size
   const TokenQueryMaker maker(kv::keys::IndexPrefix(table.key_id(), index.id), column);
   if (value.is_null()) return maker.Any({});
-  const Type type = TypeOfPart(table, index.columns[column]);
+  const KeyType type = TypeOfPart(table, index.columns[column]);
   switch (TokenizerOf(table, index, index.columns[column])) {
     case Tokenizer::kElements:
       return maker.OfArray(op, type, value);
@@ -305,7 +330,7 @@ SqlResult<TokenQuery> TokenQueryOf(const TableDescriptor& table, const IndexDesc
     case Tokenizer::kLexemes:
       return maker.OfTsQuery(value);
     case Tokenizer::kTrigrams:
-      return maker.OfText(op, value.as_string(), session);
+      return maker.OfText(op, type, value.as_string(), session);
     case Tokenizer::kWhole:
       return maker.All({ValueToken(type, value)});
     case Tokenizer::kNone:

@@ -7,7 +7,9 @@
 #include "base/status_macros.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/types/errors.h"
+#include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -16,31 +18,25 @@ namespace {
 // notes only other versions, because 0.5 takes any note on it for an outdated one.
 constexpr std::string_view kUnnotedRulesVersion = "153.120";
 
-bool SortsByRules(const ColumnDescriptor& column) {
-  return !ComparesBytes(CollationOf(column.type.id));
+bool SortsByRules(const TableDescriptor& table, const ColumnDescriptor& column) {
+  return IcuRulesOf(table.KeyTypeOf(column)) != Collation::kDefault;
 }
 
 // Whether an index's expression or predicate may compare texts by rules, or change their case by
 // them. It errs towards yes.
 bool MayComputeByRules(const TableDescriptor& table, const ColumnDescriptor& column) {
   if (!column.only_in_indexes()) return false;
+  if (table.text_rules.sorts_by_language() || !ComparesBytes(table.text_rules.letters)) return true;
   const std::string& text = column.default_expr.bytes();
   return text.find("-x-icu\"") != std::string::npos ||
          column.default_expr.Find(Reference::Kind::kCollation).has_value() ||
-         std::ranges::any_of(table.columns, [](const ColumnDescriptor& source) {
-           return !source.hidden && SortsByRules(source);
+         std::ranges::any_of(table.columns, [&table](const ColumnDescriptor& source) {
+           return !source.hidden && SortsByRules(table, source);
          });
 }
 
 bool HasKeyVersion(const TableDescriptor& table, const ColumnDescriptor& column) {
-  return SortsByRules(column) || MayComputeByRules(table, column);
-}
-
-std::string KeyVersionHere(const TableDescriptor& table, const ColumnDescriptor& column) {
-  if (SortsByRules(column)) return CollationVersion(CollationOf(column.type.id));
-  if (!MayComputeByRules(table, column)) return {};
-  const std::string version = CollationVersion(CollationOfLocale(0));
-  return version == kUnnotedRulesVersion ? std::string() : version;
+  return SortsByRules(table, column) || MayComputeByRules(table, column);
 }
 
 bool DecidesEntriesOf(const IndexDescriptor& index, uint32_t column_id) {
@@ -83,6 +79,21 @@ SqlStatus CheckKeysOfIndex(const TableDescriptor& table, const IndexDescriptor& 
 }
 
 }  // namespace
+
+SqlStatus CheckTextRules(const TableDescriptor& table) {
+  if (table.is_virtual || table.is_view || table.text_rules == CurrentTextRules()) return {};
+  return errors::Make(
+             sqlstate::kObjectNotInPrerequisiteState,
+             "table \"" + table.name + "\" has another default collation than this session")
+      .WithHint("Connect to the database again.");
+}
+
+std::string KeyVersionHere(const TableDescriptor& table, const ColumnDescriptor& column) {
+  if (SortsByRules(table, column)) return CollationVersion(IcuRulesOf(table.KeyTypeOf(column)));
+  if (!MayComputeByRules(table, column)) return {};
+  const std::string version = CollationVersion(CollationOfLocale(0));
+  return version == kUnnotedRulesVersion ? std::string() : version;
+}
 
 bool HasCurrentKeys(const TableDescriptor& table, const IndexDescriptor& index) {
   return CheckKeysOfIndex(table, index).has_value();

@@ -8,6 +8,13 @@
 
 namespace steno::sql {
 
+// 55000 unless the current statement has the rules of the table's database. It lacks them if its
+// session began before the database got them.
+SqlStatus CheckTextRules(const TableDescriptor& table);
+
+// Returns the version that this node would note for the column; empty if its keys need none.
+std::string KeyVersionHere(const TableDescriptor& table, const ColumnDescriptor& column);
+
 // Whether this node would give every entry of the index the key that it has.
 bool HasCurrentKeys(const TableDescriptor& table, const IndexDescriptor& index);
 

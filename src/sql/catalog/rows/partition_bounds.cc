@@ -15,6 +15,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -24,9 +25,10 @@ const ColumnDescriptor& KeyColumnOf(const TableDescriptor& table, size_t i) {
 }
 
 // The values that the bytes begin with; leaves the rest in *bytes.
-Row TakeKeyValues(const std::vector<Type>& types, std::string_view* bytes) {
+Row TakeKeyValues(const TableDescriptor& table, std::string_view* bytes) {
   Row values;
-  for (const Type type : types) {
+  for (size_t i = 0; i < table.partitioning.column_ids.size(); ++i) {
+    const KeyType type = table.KeyTypeOf(KeyColumnOf(table, i));
     Datum value;
     if (!DecodeKeyColumn(type, /*descending=*/false, bytes, &value)) break;
     values.push_back(std::move(value));
@@ -38,7 +40,7 @@ void MarkPartitionsIn(const TableDescriptor& table, const std::string& start,
                       const std::string& end, std::vector<bool>* marked) {
   const Partitioning& by = table.partitioning;
   std::string_view rest = start;
-  const Row key = TakeKeyValues(PartitionKeyTypes(table), &rest);
+  const Row key = TakeKeyValues(table, &rest);
   if (key.size() == by.column_ids.size() && rest.empty() && end == PrefixEnd(start)) {
     if (const std::optional<size_t> place = FindPartition(table, key)) (*marked)[*place] = true;
     return;
@@ -74,9 +76,10 @@ std::string BoundLiteral(Type type, const Datum& value, const FormatSettings& se
   return quoted + "'";
 }
 
-std::vector<std::string> RangeLiterals(const std::vector<Type>& types, std::string_view bound,
+std::vector<std::string> RangeLiterals(const TableDescriptor& table, std::string_view bound,
                                        const FormatSettings& settings) {
-  const Row values = TakeKeyValues(types, &bound);
+  const std::vector<Type> types = PartitionKeyTypes(table);
+  const Row values = TakeKeyValues(table, &bound);
   // kMaxValueBound decodes as NULL.
   const bool open = !values.empty() && values.back().is_null();
   std::vector<std::string> literals(types.size(), open ? "MAXVALUE" : "MINVALUE");
@@ -91,7 +94,7 @@ std::vector<std::string> ListLiterals(const TableDescriptor& table, const Partit
   const std::vector<Type> types = PartitionKeyTypes(table);
   std::vector<std::string> literals;
   for (std::string_view bytes : partition.values) {
-    for (const Datum& value : TakeKeyValues(types, &bytes)) {
+    for (const Datum& value : TakeKeyValues(table, &bytes)) {
       literals.push_back(BoundLiteral(types[0], value, settings));
     }
   }
@@ -128,9 +131,9 @@ std::string RangeCondition(const TableDescriptor& table, std::span<const std::st
     parts.push_back(fmt::format("({} IS NOT NULL)", keys[i]));
   }
   parts.push_back(
-      RangeSideCondition(table, keys, ">", RangeLiterals(types, partition.lower, settings), 0));
+      RangeSideCondition(table, keys, ">", RangeLiterals(table, partition.lower, settings), 0));
   parts.push_back(
-      RangeSideCondition(table, keys, "<", RangeLiterals(types, partition.upper, settings), 0));
+      RangeSideCondition(table, keys, "<", RangeLiterals(table, partition.upper, settings), 0));
   std::erase(parts, "");
   return parts.size() == 1 ? parts[0] : fmt::format("({})", fmt::join(parts, " AND "));
 }
@@ -159,13 +162,35 @@ std::vector<Type> PartitionKeyTypes(const TableDescriptor& table) {
   return types;
 }
 
+void RenewBounds(TableDescriptor* table) {
+  const auto has_sort_keys = [table](uint32_t id) {
+    const int ordinal = table->OrdinalOf(id);
+    return ordinal >= 0 && IcuRulesOf(table->KeyTypeAt(ordinal)) != Collation::kDefault;
+  };
+  if (std::ranges::none_of(table->partitioning.column_ids, has_sort_keys)) return;
+  const auto renew = [table](std::string& bound) {
+    std::string_view rest = bound;
+    const Row values = TakeKeyValues(*table, &rest);
+    std::string bytes;
+    for (size_t i = 0; i < values.size(); ++i)
+      EncodeKeyColumn(table->KeyTypeOf(KeyColumnOf(*table, i)), values[i], false, &bytes);
+    bound = bytes.append(rest);
+  };
+  for (Partition& partition : table->partitioning.partitions) {
+    std::ranges::for_each(partition.values, renew);
+    renew(partition.lower);
+    renew(partition.upper);
+  }
+}
+
 std::optional<size_t> FindPartition(const TableDescriptor& table, std::span<const Datum> key) {
   const std::vector<Partition>& partitions = table.partitioning.partitions;
   const std::vector<Type> types = PartitionKeyTypes(table);
   const bool has_default = !partitions.empty() && partitions.back().is_default;
   const auto end = partitions.end() - (has_default ? 1 : 0);
   std::string bytes;
-  for (size_t i = 0; i < key.size(); ++i) EncodeKeyColumn(types[i], key[i], false, &bytes);
+  for (size_t i = 0; i < key.size(); ++i)
+    EncodeKeyColumn({types[i], table.text_rules}, key[i], false, &bytes);
   auto found = end;
   if (table.partitioning.strategy == 'h') {
     const uint64_t hash = PartitionHash(types, key);
@@ -232,10 +257,9 @@ std::string BoundText(const TableDescriptor& table, const Partition& partition,
     return fmt::format("FOR VALUES IN ({})",
                        fmt::join(ListLiterals(table, partition, settings), ", "));
   }
-  const std::vector<Type> types = PartitionKeyTypes(table);
   return fmt::format("FOR VALUES FROM ({}) TO ({})",
-                     fmt::join(RangeLiterals(types, partition.lower, settings), ", "),
-                     fmt::join(RangeLiterals(types, partition.upper, settings), ", "));
+                     fmt::join(RangeLiterals(table, partition.lower, settings), ", "),
+                     fmt::join(RangeLiterals(table, partition.upper, settings), ", "));
 }
 
 std::string BoundCondition(const TableDescriptor& table, std::span<const std::string> keys,

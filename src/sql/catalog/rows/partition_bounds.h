@@ -23,6 +23,9 @@ inline constexpr char kMaxValueBound = '\xFE';
 
 // Here and below, `table` is partitioned.
 std::vector<Type> PartitionKeyTypes(const TableDescriptor& table);
+// Encodes the bounds of any table again if they have sort keys, which another version of ICU than
+// this node's may have made.
+void RenewBounds(TableDescriptor* table);
 
 // Returns the place in Partitioning::partitions of the partition that takes the key.
 std::optional<size_t> FindPartition(const TableDescriptor& table, std::span<const Datum> key);

@@ -74,10 +74,8 @@ void StatsBuilder::AddRow(const Row& row) {
       sample.emplace_back();
       bytes_ += sizeof(std::string);
     }
-    std::string key;
-    if (!row[i].is_null()) EncodeKeyColumn(type, row[i], /*descending=*/false, &key);
-    // One byte more tells that it is longer.
-    key.resize(std::min(key.size(), kStatsKeyBytes + 1));
+    const std::string key =
+        row[i].is_null() ? "" : StatsKeyOf(table_->KeyTypeOf(table_->columns[i]), row[i]);
     bytes_ += static_cast<int64_t>(key.size()) - static_cast<int64_t>(sample[place].size());
     // A copy, which has no room to spare.
     sample[place] = std::string(key);
@@ -117,8 +115,7 @@ StatsBuilder::Ends StatsBuilder::EndsOf(const IndexDescriptor& index, std::strin
   Ends ends;
   std::string_view rest = key.substr(kv::keys::IndexPrefixOf(key).size());
   for (const IndexColumn& column : index.columns) {
-    const Type type =
-        table_->columns[static_cast<size_t>(table_->OrdinalOf(column.column_id))].type;
+    const KeyType type = table_->KeyTypeAt(table_->OrdinalOf(column.column_id));
     if (!SkipKeyColumn(type, column.descending, &rest)) break;
     ends.push_back(key.size() - rest.size());
   }

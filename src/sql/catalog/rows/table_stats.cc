@@ -4,6 +4,9 @@
 #include <bit>
 
 #include "base/bytes.h"
+#include "base/encoding.h"
+#include "sql/catalog/rows/partition_hash.h"
+#include "sql/types/row_codec.h"
 
 namespace steno::sql {
 namespace {
@@ -146,6 +149,22 @@ bool DecodeValueStats(std::string_view bytes, TableStats* stats) {
     column.bounds = std::move(values->bounds);
   }
   return true;
+}
+
+std::string StatsKeyOf(KeyType type, const Datum& value) {
+  std::string key;
+  EncodeKeyColumn(type, value, /*descending=*/false, &key);
+  if (key.size() <= kStatsKeyBytes) return key;
+  // Sort keys make keys more than twice as long. With a hash, such values can still be frequent.
+  if (type.rules.sorts_by_language()) {
+    const uint64_t hash = StableHash(key, /*seed=*/0);
+    key.resize(kStatsKeyBytes - sizeof hash);
+    EncodeUint64(hash, &key);
+    return key;
+  }
+  // One byte more tells that it is longer.
+  key.resize(kStatsKeyBytes + 1);
+  return key;
 }
 
 std::string EncodeTableStats(const TableStats& stats) {

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "kv/api/keys.h"
+#include "sql/types/datum.h"
+#include "sql/types/text_rules.h"
 
 namespace steno::sql {
 
@@ -70,6 +72,8 @@ using StatsSource = std::function<StatsPtr(kv::keys::TableKeyId table)>;
 
 // Longer keys are cut off, and none of `frequent`.
 inline constexpr size_t kStatsKeyBytes = 64;
+// Returns the key that statistics have for a value that is not NULL.
+std::string StatsKeyOf(KeyType type, const Datum& value);
 
 // base/bytes.h with a version byte in front; without the columns' values.
 std::string EncodeTableStats(const TableStats& stats);

@@ -110,7 +110,8 @@ TEST(StatsBuilder, KnowsFrequentValuesAndRanges) {
   const TableStats stats = builder.Finish();
   const auto key = [](int value) {
     std::string out;
-    EncodeKeyColumn(Type{TypeId::kInt4}, Datum::Int(value), /*descending=*/false, &out);
+    EncodeKeyColumn(BytewiseKey(Type{TypeId::kInt4}), Datum::Int(value), /*descending=*/false,
+                    &out);
     return out;
   };
   const TableStats::Column& a = *stats.FindColumn(2);

@@ -4,31 +4,48 @@
 #include "base/time_zones.h"
 #include "kv/api/lock_modes.h"
 #include "sql/catalog/access/session_role.h"
+#include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/objects/tablespace_options.h"
 #include "sql/catalog/objects/templates.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/parser/parser.h"
 #include "sql/types/datetime/datetime.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {
 
+void SetLocaleColumns(const DatabaseLocale& locale, int version, RowMaker& row) {
+  constexpr int kFirstVersionWithBuiltin = 17;
+  // The tools of earlier versions fail on a provider that they do not know.
+  if (locale.provider == 'b' && version < kFirstVersionWithBuiltin) {
+    const std::string_view name = locale.locale == "C" ? "C" : "C.UTF-8";
+    row.Char("datlocprovider", 'c').Text("datcollate", name).Text("datctype", name);
+    return;
+  }
+  row.Char("datlocprovider", locale.provider)
+      .Text("datcollate", locale.collate)
+      .Text("datctype", locale.ctype);
+  if (locale.provider != 'c') row.Text("datlocale", locale.locale);
+  if (locale.provider == 'i') row.Text("daticulocale", locale.locale);
+  if (locale.rules.sorts_by_language())
+    row.Text("datcollversion", CollationVersion(locale.rules.order));
+}
+
 void FillDatabase(const VirtualContext& context, RowMaker& row) {
   for (const DatabaseDescriptor& database : context.snapshot.databases) {
+    SetLocaleColumns(database.locale, ReportedVersion(context.session), row);
     row.Int("oid", database.id)
         .Text("datname", database.name)
         .Int("datdba", context.snapshot.roles->PlaceOf(database.id).owner)
         .Set("datacl", AclDatum(context.snapshot, context.snapshot.roles->PlaceOf(database.id).acl))
         .Int("encoding", 6)
-        .Char("datlocprovider", 'c')
         .Bool("datistemplate", IsTemplate(database))
         .Bool("datallowconn", database.allows_connections)
         .Int("datconnlimit", -1)
         .Int("dattablespace", TablespaceOid(database.tablespace))
-        .Text("datcollate", "C.UTF-8")
-        .Text("datctype", "C.UTF-8")
         .Emit();
   }
 }

@@ -12,6 +12,7 @@
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -106,6 +107,18 @@ const ViewPtr& LocksView() {
   return view;
 }
 
+// All databases share these tables, so a text in a key has the collation "C" in each of them.
+TablePtr WithCurrentTextRules(const TablePtr& shared) {
+  if (CurrentTextRules() == TextRules()) return shared;
+  auto table = std::make_shared<TableDescriptor>(*shared);
+  table->text_rules = CurrentTextRules();
+  for (const IndexColumn& part : table->primary().columns) {
+    TypeId& type = table->columns[static_cast<size_t>(table->OrdinalOf(part.column_id))].type.id;
+    if (IsCollatable(type)) type = WithCollation(type, RulesOfKeys(kCCollation));
+  }
+  return table;
+}
+
 std::array<TablePtr, 6> AllTables() {
   return {KeysTable(),      KeyHistoryTable(), LeasesTable(),
           LeaseKeysTable(), LogTable(),        NotificationsTable()};
@@ -180,7 +193,7 @@ const TablePtr& NotificationsTable() {
 std::optional<Relation> FindStenoRelation(std::string_view name) {
   if (name == LocksView()->name) return LocksView();
   for (const TablePtr& table : AllTables()) {
-    if (table->name == name && table->id != kLeaseKeysId) return table;
+    if (table->name == name && table->id != kLeaseKeysId) return WithCurrentTextRules(table);
   }
   return FindMonitorRelation(name);
 }
@@ -189,7 +202,7 @@ std::optional<Relation> FindStenoRelation(DescriptorId id) {
   if (id < kKeysId || id > kLocksId) return FindMonitorView(id);
   if (id == kLocksId) return LocksView();
   for (const TablePtr& table : AllTables()) {
-    if (table->id == id) return table;
+    if (table->id == id) return WithCurrentTextRules(table);
   }
   return std::nullopt;
 }

@@ -37,11 +37,11 @@ std::shared_ptr<const VirtualRows> VirtualRows::Of(const VirtualTable& table,
     return std::make_shared<const VirtualRows>(table, FillVirtualTable(table, context));
   };
   if (!IsSharedBetweenSessions(table)) return fill();
-  const std::string setting = table.name == "pg_class"
-                                  ? context.session.setting("timezone").value_or("")
-                              : table.name == "pg_constraint" || table.name == "pg_attribute"
-                                  ? context.session.setting("steno.postgres_version").value_or("")
-                                  : "";
+  const std::string setting =
+      table.name == "pg_class" ? context.session.setting("timezone").value_or("")
+      : table.name == "pg_constraint" || table.name == "pg_attribute" || table.name == "pg_database"
+          ? context.session.setting("steno.postgres_version").value_or("")
+          : "";
   return Memoized<VirtualRows>(context.snapshot, context.database_id,
                                fmt::format("rows {} {}", table.name, setting), fill);
 }

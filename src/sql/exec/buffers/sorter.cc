@@ -8,11 +8,20 @@
 #include "sql/expr/wide_values.h"
 #include "sql/types/compare.h"
 #include "sql/types/string_types.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
 
 constexpr size_t kBatch = kBatchRows;
+
+// Returns kDefault unless the type is a text that sorts by a language.
+Collation LanguageOfSortKey(TypeId type) {
+  if (IsCollated(type))
+    return ComparesBytes(CollationOf(type)) ? Collation::kDefault : CollationOf(type);
+  const bool is_text = type == TypeId::kText || type == TypeId::kVarchar || type == TypeId::kBpchar;
+  return is_text ? CurrentTextRules().order : Collation::kDefault;
+}
 
 // As RowOrder::PrefixOf, ascending, for what is not NULL.
 uint64_t PrefixOfValue(TypeId type, const Datum& value) {
@@ -20,8 +29,12 @@ uint64_t PrefixOfValue(TypeId type, const Datum& value) {
   if (value.kind() == Datum::Kind::kInt && type != TypeId::kTid) {
     return static_cast<uint64_t>(value.as_int()) ^ (uint64_t{1} << 63);
   }
+  const Collation order = LanguageOfSortKey(type);
+  if (IsCollated(type)) type = Uncollated(type);
   if (type != TypeId::kText && type != TypeId::kVarchar && type != TypeId::kBpchar) return 0;
   std::string_view text = value.as_string();
+  if (order != Collation::kDefault)
+    return SortKeyPrefix(order, type == TypeId::kBpchar ? StripTrailingBlanks(text) : text);
   uint64_t prefix = 0;
   // Blanks at the end do not count; they are not there where another character comes before the
   // end.
@@ -93,8 +106,12 @@ Sorter::Sorter(std::vector<SortKey> keys, const std::vector<Type>& types, const 
 bool Sorter::ComesTooLate(const Batch& batch, size_t row) const {
   const auto new_value = [&](size_t slot) -> const Datum& { return batch.Get(slot, row); };
   const Item& last = items_.back();
-  const uint64_t prefix = order_.PrefixOf(new_value);
-  if (prefix != last.prefix) return prefix > last.prefix;
+  // For a single comparison, a sort key costs more than it saves.
+  const std::span<const size_t> keys = order_.slots();
+  if (!keys.empty() && LanguageOfSortKey(types_[keys[0]].id) == Collation::kDefault) {
+    const uint64_t prefix = order_.PrefixOf(new_value);
+    if (prefix != last.prefix) return prefix > last.prefix;
+  }
   const std::span<const Datum> values = rows_[last.row];
   return order_.Compare(new_value, [&](size_t slot) -> const Datum& { return values[slot]; }) >= 0;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/catalog/rows/missing_value.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -10,6 +11,23 @@ namespace {
 // No table has this id. In its place it announces a tablespace and the id. Tables of pg_default
 // have only their id.
 constexpr uint32_t kTablespaceFollows = UINT32_MAX;
+// Likewise, and before all else, for TextRules other than the default.
+constexpr uint32_t kTextRulesFollow = UINT32_MAX - 2;
+
+std::string VersionOfTextRules(TextRules rules) {
+  return CollationVersion(rules.sorts_by_language() ? rules.order : rules.letters);
+}
+
+// A node with another version of ICU leaves the work to the gateway.
+bool DecodeTextRules(ByteReader* in, TextRules* rules) {
+  uint32_t order = 0;
+  uint32_t letters = 0;
+  std::string_view version;
+  if (!in->U32(&order) || !in->U32(&letters) || !in->String(&version)) return false;
+  *rules = {Collation{order}, Collation{letters}};
+  return AreKnownRules(rules->order) && AreKnownRules(rules->letters) &&
+         version == VersionOfTextRules(*rules);
+}
 
 // Before either, it announces that each column has its missing value. That needs cluster format 9,
 // as those values do.
@@ -17,6 +35,9 @@ constexpr uint32_t kWithMissingValues = UINT32_MAX - 1;
 
 bool DecodeLayoutHead(ByteReader* in, TableDescriptor* table, bool* has_missing) {
   if (!in->U32(&table->id)) return false;
+  if (table->id == kTextRulesFollow &&
+      (!DecodeTextRules(in, &table->text_rules) || !in->U32(&table->id)))
+    return false;
   *has_missing = table->id == kWithMissingValues;
   if (*has_missing && !in->U32(&table->id)) return false;
   return table->id != kTablespaceFollows || (in->U32(&table->tablespace) && in->U32(&table->id));
@@ -45,6 +66,12 @@ bool DecodeFlag(ByteReader* in, bool* flag) {
 }
 
 void EncodeLayout(const TableDescriptor& table, const IndexDescriptor& read, ByteWriter* out) {
+  if (table.text_rules != TextRules()) {
+    out->U32(kTextRulesFollow);
+    out->U32(static_cast<uint32_t>(table.text_rules.order));
+    out->U32(static_cast<uint32_t>(table.text_rules.letters));
+    out->String(VersionOfTextRules(table.text_rules));
+  }
   const bool has_missing = std::ranges::any_of(
       table.columns, [](const ColumnDescriptor& column) { return !column.missing_value.empty(); });
   if (has_missing) out->U32(kWithMissingValues);

@@ -37,7 +37,8 @@ ExprList ExprsOf(const ScanProgram& program) {
 class FilteringRun : public ScanProgramRun {
  public:
   explicit FilteringRun(ScanProgram program)
-      : program_(std::move(program)),
+      : ScanProgramRun(program.table->text_rules),
+        program_(std::move(program)),
         types_(program_.ColumnTypes()),
         reader_(program_.table.get(), program_.table->FindIndex(program_.index_id),
                 NeededOrdinals()),
@@ -386,12 +387,12 @@ std::unique_ptr<ScanProgramRun> ScanProgramRun::Decode(std::string_view bytes) {
 
 bool ScanProgramRun::TryAdd(const kv::ScanReply& page, MemoryPool* memory,
                             std::function<bool()> is_late) {
-  const ProgramContext context(memory, std::move(is_late));
+  const ProgramContext context(memory, &rules_, std::move(is_late));
   return Contain([&] { return Add(page); }).has_value();
 }
 
 bool ScanProgramRun::TryFinish(MemoryPool* memory, kv::ScanReply* reply) {
-  const ProgramContext context(memory, nullptr);
+  const ProgramContext context(memory, &rules_, nullptr);
   kv::ScanReply entries;
   const SqlResult<ScanSummary> summary = Contain([&] { return Finish(&entries); });
   if (!summary.has_value()) return false;

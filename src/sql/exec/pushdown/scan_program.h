@@ -70,6 +70,12 @@ class ScanProgramRun {
   // up or `is_late` returns true; the run is then of no further use.
   bool TryAdd(const kv::ScanReply& page, MemoryPool* memory, std::function<bool()> is_late);
   bool TryFinish(MemoryPool* memory, kv::ScanReply* reply);
+
+ protected:
+  explicit ScanProgramRun(TextRules rules) : rules_(rules) {}
+
+ private:
+  const TextRules rules_;
 };
 
 }  // namespace steno::sql

@@ -202,11 +202,14 @@ std::optional<std::string> RunUpdateProgram(std::string_view program, kv::KeyVie
                                             std::string_view value, MemoryPool* memory,
                                             std::function<bool()> is_late) {
   if (value.size() > kForwardedRowBytesMax) return std::nullopt;
-  const ProgramContext context(memory, std::move(is_late));
+  TextRules rules;
+  const ProgramContext context(memory, &rules, std::move(is_late));
   std::optional<std::string> changed;
   const SqlStatus ran = Contain([&]() -> SqlStatus {
     const std::optional<UpdateProgram> decoded = DecodeUpdateProgram(program);
-    if (decoded.has_value()) changed = NewValueOf(*decoded, key, value);
+    if (!decoded.has_value()) return {};
+    rules = decoded->table->text_rules;
+    changed = NewValueOf(*decoded, key, value);
     return {};
   });
   return ran.has_value() ? std::move(changed) : std::nullopt;

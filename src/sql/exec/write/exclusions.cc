@@ -108,6 +108,19 @@ SqlResult<kv::Span> Exclusions::SpanFor(const Exclusion& exclusion, const Row& r
   const TypeId type = table_->columns[ordinal].type.id;
   const RangeValue range = ToRange(type, row[ordinal]);
   if (range.empty || range.upper.value.is_null()) return span;
+  Row bound = row;
+  if (HasTextBounds(type)) {
+    // Their keys are made from whole values. This is the last range that begins within the row's,
+    // or else the first one that does not.
+    const RangeValue::Bound end{range.upper.value, /*inclusive=*/true};
+    RangeValue border;
+    border.lower = end;
+    if (!range.upper.inclusive) border.upper = end;
+    ASSIGN_OR_RETURN(bound[ordinal], MakeRange(type, border));
+    const kv::Span entries = EntriesWith(*table_, *exclusion.index, bound, exclusion.equal + 1);
+    span.end = range.upper.inclusive ? entries.end : entries.start;
+    return span;
+  }
   // Whatever begins there or later begins behind the row's end.
   RangeValue behind;
   behind.lower = {range.upper.value, !range.upper.inclusive};
@@ -117,7 +130,6 @@ SqlResult<kv::Span> Exclusions::SpanFor(const Exclusion& exclusion, const Row& r
   key.pop_back();
   // The index leaves out the tail of a value, so there has to be one.
   key.append(RangeTailBytes(type), '\0');
-  Row bound = row;
   bound[ordinal] = Datum::String(key);
   span.end = EntriesWith(*table_, *exclusion.index, bound, exclusion.equal + 1).start;
   return span;

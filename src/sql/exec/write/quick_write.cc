@@ -27,8 +27,8 @@ bool TakesQuickWrites(const TableDescriptor& table) {
   const auto& [id, schema_id, database_id, name, owner, version, columns, indexes, constraints,
                next_column_id, next_index_id, options, referencing_tables, query, populated,
                triggers, partitioning, partition_of, of_type, replica_identity, identity_index,
-               truncations, streamed, logs_in_tablespace, enforces_foreign_keys, tablespace, tree,
-               is_view, is_virtual, as_of, stored_order] = table;
+               truncations, streamed, logs_in_tablespace, enforces_foreign_keys, tablespace,
+               text_rules, tree, is_view, is_virtual, as_of, stored_order] = table;
   return triggers.empty() && tree == nullptr && !is_view && !is_virtual && as_of.empty();
 }
 

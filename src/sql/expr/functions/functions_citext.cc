@@ -4,6 +4,8 @@
 #include "sql/expr/function_lists.h"
 #include "sql/expr/kernel_call.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/current_rules.h"
+#include "sql/types/text/regex.h"
 #include "sql/types/text/text_functions.h"
 #include "sql/types/values.h"
 
@@ -12,6 +14,13 @@ namespace {
 
 using enum TypeId;
 constexpr TypeId kCitext = kCitextType;
+
+// In a database with the locale C, a regular expression knows the case of ASCII alone.
+template <Kernel kKernel>
+Datum InLocale(CallFrame& f) {
+  const RegexCollationScope scope(CurrentTextRules().letters == kCCollation);
+  return kKernel(f);
+}
 
 template <auto kFunction>
 Datum NegatedMatch(CallFrame& f) {
@@ -22,8 +31,9 @@ Datum NegatedMatch(CallFrame& f) {
 template <auto kFunction>
 void AddPair(std::string_view name, std::string_view negated, FunctionList* out) {
   for (const TypeId right : {kCitext, kText}) {
-    out->push_back(Op(name, {kCitext, right}, kBool, Call<kFunction>, {}, negated));
-    out->push_back(Op(negated, {kCitext, right}, kBool, NegatedMatch<kFunction>, {}, name));
+    out->push_back(Op(name, {kCitext, right}, kBool, InLocale<Call<kFunction>>, {}, negated));
+    out->push_back(
+        Op(negated, {kCitext, right}, kBool, InLocale<NegatedMatch<kFunction>>, {}, name));
   }
 }
 
@@ -42,9 +52,24 @@ Datum ReplaceMatch(CallFrame& f) {
   return Give(f, kernels::RegexReplace(f.arg(0), f.arg(1), f.arg(2), FlagsOf(f, 3)));
 }
 
+Datum SmallLetters(const Datum& text) {
+  return Datum::String(FoldCase(text.as_string(), CurrentTextRules().letters));
+}
+
+SqlResult<Datum> CapitalLetters(const Datum& text) {
+  const Collation letters = CurrentTextRules().letters;
+  if (letters == Collation::kDefault) return kernels::Upper(text);
+  ASSIGN_OR_RETURN(const std::string upper,
+                   ChangeCase(letters, LetterCase::kUpper, text.as_string()));
+  return Datum::String(upper);
+}
+
 Datum Strpos(CallFrame& f) {
-  return Give(f, kernels::Strpos(Datum::String(FoldCase(f.arg(0).as_string())),
-                                 Datum::String(FoldCase(f.arg(1).as_string()))));
+  return Give(f, kernels::Strpos(SmallLetters(f.arg(0)), SmallLetters(f.arg(1))));
+}
+
+SqlResult<Datum> CitextLike(const Datum& text, const Datum& pattern) {
+  return kernels::Like(SmallLetters(text), SmallLetters(pattern));
 }
 
 // A regular expression for exactly that text.
@@ -75,11 +100,8 @@ Datum SplitPart(CallFrame& f) {
 }
 
 Datum Translate(CallFrame& f) {
-  SqlResult<Datum> from = kernels::Lower(f.arg(1));
-  const Datum small = Give(f, std::move(from));
-  if (small.is_null()) return small;
-  const Datum once = Give(f, kernels::Translate(f.arg(0), small, f.arg(2)));
-  const Datum large = Give(f, kernels::Upper(f.arg(1)));
+  const Datum once = Give(f, kernels::Translate(f.arg(0), SmallLetters(f.arg(1)), f.arg(2)));
+  const Datum large = Give(f, CapitalLetters(f.arg(1)));
   if (once.is_null() || large.is_null()) return Datum::Null();
   return Give(f, kernels::Translate(once, large, f.arg(2)));
 }
@@ -87,8 +109,8 @@ Datum Translate(CallFrame& f) {
 }  // namespace
 
 void AddCitextFunctions(FunctionList* out) {
-  AddPair<kernels::ILike>("~~", "!~~", out);
-  AddPair<kernels::ILike>("~~*", "!~~*", out);
+  AddPair<CitextLike>("~~", "!~~", out);
+  AddPair<CitextLike>("~~*", "!~~*", out);
   AddPair<kernels::RegexMatchesI>("~", "!~", out);
   AddPair<kernels::RegexMatchesI>("~*", "!~*", out);
   for (const bool with_flags : {false, true}) {
@@ -98,13 +120,14 @@ void AddCitextFunctions(FunctionList* out) {
       search.push_back(kText);
       replace.push_back(kText);
     }
-    out->push_back(Fn("regexp_match", search, kTextArray, Search<kernels::RegexMatch>));
-    out->push_back(Fn("regexp_split_to_array", search, kTextArray, Search<kernels::RegexSplit>));
-    out->push_back(Fn("regexp_replace", replace, kText, ReplaceMatch));
+    out->push_back(Fn("regexp_match", search, kTextArray, InLocale<Search<kernels::RegexMatch>>));
+    out->push_back(
+        Fn("regexp_split_to_array", search, kTextArray, InLocale<Search<kernels::RegexSplit>>));
+    out->push_back(Fn("regexp_replace", replace, kText, InLocale<ReplaceMatch>));
   }
   out->push_back(Fn("strpos", {kCitext, kCitext}, kInt4, Strpos));
-  out->push_back(Fn("replace", {kCitext, kCitext, kCitext}, kText, Replace));
-  out->push_back(Fn("split_part", {kCitext, kCitext, kInt4}, kText, SplitPart));
+  out->push_back(Fn("replace", {kCitext, kCitext, kCitext}, kText, InLocale<Replace>));
+  out->push_back(Fn("split_part", {kCitext, kCitext, kInt4}, kText, InLocale<SplitPart>));
   out->push_back(Fn("translate", {kCitext, kCitext, kText}, kText, Translate));
 }
 

@@ -12,6 +12,7 @@
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/text/text_util.h"
 #include "sql/types/text/unicode.h"
 
@@ -51,7 +52,7 @@ Datum ReverseBytes(CallFrame& f) {
 
 // Only the collations of languages fold one letter to several.
 Datum Casefold(CallFrame& f) {
-  const Collation rules = CollationOf(f.arg_type(0).id);
+  const Collation rules = LettersOf(f.arg_type(0).id);
   const std::string_view text = f.arg(0).as_string();
   if (rules == Collation::kDefault) return Datum::String(FoldCase(text));
   return Datum::String(ComparesBytes(rules) ? AsciiLower(text) : FoldCaseFully(text));

@@ -16,6 +16,7 @@
 #include "sql/expr/function.h"
 #include "sql/optimizer/restrictions.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -145,8 +146,11 @@ class PossibleKeys {
                                       const Datum& constant) const {
     if (constant.is_null() || !SameKeys(type, type_) || !IsKeyType(type) || !HasOrderedKeys(type))
       return {};
+    const bool is_alike = SortAlike(type, type_);
+    if (!is_alike && sign != "=" && sign != "<>") return {};
     std::string key;
-    EncodeKeyColumn(Type{type}, constant, /*descending=*/false, &key);
+    EncodeKeyColumn({Type{is_alike ? type : type_}, CurrentTextRules()}, constant,
+                    /*descending=*/false, &key);
     const KeyIntervals equal = KeyIntervals::Only(key);
     const KeyIntervals below = KeyIntervals::Between("", key);
     const KeyIntervals less = is_swapped ? ~(below | equal) : below;

@@ -118,7 +118,7 @@ class RowWorkRun {
       }
       if (std::ranges::none_of(key.column_ids, is_changed)) continue;
       CO_ASSIGN_OR_RETURN(const auto parent, co_await LockTable(key.referenced_table, &context_));
-      CO_RETURN_IF_ERROR(CheckReferenceTypes(key, open->table, parent));
+      CO_RETURN_IF_ERROR(CheckReferenceTypes(key, open->table, parent, context_.format));
       if (work.rewrites && key.validated) foreign_keys_.emplace(open->table.id, key.oid);
     }
     co_return SqlStatus();
@@ -138,7 +138,7 @@ class RowWorkRun {
         for (const ConstraintDescriptor& key : child.constraints) {
           if (key.referenced_table != parent.id) continue;
           if (std::ranges::none_of(key.referenced_column_ids, is_changed)) continue;
-          CO_RETURN_IF_ERROR(CheckReferenceTypes(key, child, parent));
+          CO_RETURN_IF_ERROR(CheckReferenceTypes(key, child, parent, context_.format));
           if (work.rewrites && key.validated) foreign_keys_.emplace(id, key.oid);
         }
       }

@@ -38,6 +38,7 @@ struct DatabaseOptions {
   std::string tablespace;  // empty: the template's
   std::optional<bool> is_template;
   std::optional<bool> allows_connections;
+  LocaleOptions locale;
   std::vector<SqlError> warnings;
 };
 
@@ -45,27 +46,14 @@ bool IsOneOf(std::string_view value, std::initializer_list<std::string_view> kno
   return std::ranges::find(known, value) != known.end();
 }
 
-SqlError LocaleHasNoEffect(const ast::Option& option) {
-  return errors::Make("01000",
-                      fmt::format("{} \"{}\" has no effect in Steno", option.name, option.text))
-      .WithDetail("All databases store UTF-8 and sort text as locale \"C.UTF-8\" does.")
-      .WithHint("For another order, use COLLATE on a column or an expression.");
-}
-
-// Returns whether the option is one for the encoding or the locale.
-bool TakeLocaleOption(const ast::Option& option, DatabaseOptions* options) {
-  const std::string value = absl::AsciiStrToLower(option.text);
-  bool holds = false;
-  if (IsOneOf(option.name, {"locale", "lc_collate", "lc_ctype", "icu_locale", "builtin_locale"})) {
-    holds = IsOneOf(value, {"", "c", "posix", "c.utf-8", "c.utf8", "ucs_basic", "pg_unicode_fast"});
-  } else if (option.name == "locale_provider" && IsOneOf(value, {"", "libc", "builtin", "icu"})) {
-    holds = value != "icu";
-  } else if (option.name != "icu_rules" &&
-             (option.name != "encoding" || !IsOneOf(value, {"sql_ascii", "sqlascii", "0"}))) {
-    return false;
-  }
-  if (!holds) options->warnings.push_back(LocaleHasNoEffect(option));
-  return true;
+// Returns null if the option is none of these.
+std::optional<std::string>* PlaceOfLocaleOption(std::string_view name, LocaleOptions* options) {
+  if (name == "locale_provider") return &options->provider;
+  if (name == "locale") return &options->locale;
+  if (name == "lc_collate") return &options->collate;
+  if (name == "lc_ctype") return &options->ctype;
+  if (name == "icu_locale") return &options->icu_locale;
+  return name == "builtin_locale" ? &options->builtin_locale : nullptr;
 }
 
 SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
@@ -92,7 +80,16 @@ SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
     (marks ? options->is_template : options->allows_connections) = usual ? !marks : yes;
     return {};
   }
-  if (TakeLocaleOption(option, options)) return {};
+  if (std::optional<std::string>* const place = PlaceOfLocaleOption(name, &options->locale)) {
+    if (!usual && !value.empty()) *place = option.text;
+    return {};
+  }
+  if (name == "encoding" && IsOneOf(value, {"sql_ascii", "sqlascii", "0"})) {
+    options->warnings.push_back(
+        errors::Make("01000", fmt::format("encoding \"{}\" has no effect in Steno", option.text))
+            .WithDetail("All databases store UTF-8."));
+    return {};
+  }
   if (name == "encoding") {
     usual = usual || IsOneOf(value, {"utf8", "utf-8", "unicode", "6", "-1"});
   } else if (name == "connection_limit") {
@@ -100,7 +97,7 @@ SqlStatus TakeOption(const ast::Option& option, DatabaseOptions* options) {
   } else if (IsOneOf(name, {"strategy", "collation_version", "location"})) {
     // How files are copied, and what their order was made by: there are none.
     usual = true;
-  } else if (!IsOneOf(name, {"locale_provider", "oid"})) {
+  } else if (!IsOneOf(name, {"icu_rules", "oid"})) {
     return errors::SyntaxError("option \"" + name + "\" not recognized", option.position);
   }
   if (usual) return {};
@@ -114,8 +111,9 @@ SqlResult<DatabaseOptions> ReadOptions(const ast::CreateDatabaseStatement& creat
     if (!seen.insert(option.name).second) {
       return errors::SyntaxError("conflicting or redundant options", option.position);
     }
-    if (create.alters && !IsOneOf(option.name, {"is_template", "allow_connections",
-                                                "connection_limit", "tablespace"})) {
+    if (create.alters && PlaceOfLocaleOption(option.name, &options.locale) == nullptr &&
+        !IsOneOf(option.name,
+                 {"is_template", "allow_connections", "connection_limit", "tablespace"})) {
       return errors::SyntaxError("option \"" + option.name + "\" not recognized", option.position);
     }
     RETURN_IF_ERROR(TakeOption(option, &options));
@@ -178,20 +176,32 @@ Task<SqlResult<DescriptorId>> PutEmptyContents(kv::Db* db, kv::Txn* txn) {
   co_return id;
 }
 
-// The same with a copy of the template. Also decides the new database's tablespace.
+SqlResult<DatabaseLocale> LocaleAtFormat(const LocaleOptions& options, const DatabaseLocale& base,
+                                         ClusterFormat format) {
+  ASSIGN_OR_RETURN(DatabaseLocale locale, ChooseLocale(options, base));
+  if (format >= ClusterFormat::kNinth) return locale;
+  if (locale.rules == TextRules()) return DatabaseLocale();
+  return NeedsFinalizing("a database with another locale than C.UTF-8");
+}
+
+// The same with a copy of the template. Also decides the new database's tablespace and locale.
 Task<SqlResult<DescriptorId>> PutContents(const DatabaseOptions* options,
-                                          kv::TablespaceId* tablespace, SchemaContext* context) {
+                                          DatabaseDescriptor* database, SchemaContext* context) {
   const std::string& name = options->source;
   CO_ASSIGN_OR_RETURN(const auto source, co_await Catalog::FindDatabase(context->txn, name));
   const kv::TablespaceId inherited =
       source.has_value() ? source->tablespace : kv::kDefaultTablespace;
-  CO_ASSIGN_OR_RETURN(
-      *tablespace, co_await ResolveTablespaceOfDatabase(options->tablespace, inherited, context));
-  if (!source.has_value()) {
-    if (IsTemplateName(name)) co_return co_await PutEmptyContents(context->db, context->txn);
+  CO_ASSIGN_OR_RETURN(database->tablespace, co_await ResolveTablespaceOfDatabase(
+                                                options->tablespace, inherited, context));
+  if (!source.has_value() && !IsTemplateName(name)) {
     co_return errors::Make(sqlstate::kInvalidCatalogName,
                            fmt::format("template database \"{}\" does not exist", name));
   }
+  CO_ASSIGN_OR_RETURN(DatabaseLocale base, co_await ReadDefaultLocale(context->txn));
+  if (source.has_value()) base = source->locale;
+  CO_ASSIGN_OR_RETURN(database->locale, LocaleAtFormat(options->locale, base, context->format));
+  if (name != "template0") CO_RETURN_IF_ERROR(CheckLocaleOfCopy(database->locale, base));
+  if (!source.has_value()) co_return co_await PutEmptyContents(context->db, context->txn);
   CO_ASSIGN_OR_RETURN(const bool owns, co_await MayUsePlace(source->id, 0, context));
   if (!owns && !IsTemplate(*source)) {
     co_return errors::InsufficientPrivilege(
@@ -200,7 +210,7 @@ Task<SqlResult<DescriptorId>> PutContents(const DatabaseOptions* options,
   CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(
                                               context->txn, Catalog::Dependence::kNone));
   // The copy is a snapshot, so other sessions of the template may stay.
-  co_return co_await CopyDatabase(catalog.get(), source->id, *tablespace, context);
+  co_return co_await CopyDatabase(catalog.get(), source->id, database->tablespace, context);
 }
 
 // It moves no rows, which would have to be done in the other database.
@@ -229,6 +239,30 @@ Task<SqlStatus> SetTablespaceOfDatabase(std::string name, DatabaseDescriptor* da
           "DATABASE ... TEMPLATE ... TABLESPACE.");
 }
 
+// Keys and definitions depend on the locale, and a session reads it only when it begins.
+Task<SqlStatus> SetLocaleOfDatabase(const LocaleOptions* options, DatabaseDescriptor* database,
+                                    SchemaContext* context) {
+  if (*options == LocaleOptions()) co_return SqlStatus();
+  const DatabaseLocale before = database->locale;
+  CO_ASSIGN_OR_RETURN(database->locale, LocaleAtFormat(*options, before, context->format));
+  if (database->locale == before) co_return SqlStatus();
+  if (database->id == context->scope.database_id) {
+    co_return errors::Make(sqlstate::kObjectInUse,
+                           "cannot change the locale of the currently open database");
+  }
+  CO_RETURN_IF_ERROR(
+      co_await CheckNobodyThere(database->id, database->name, /*end=*/false, context));
+  CO_ASSIGN_OR_RETURN(const auto catalog, co_await context->catalog->LoadSnapshot(context->txn));
+  const auto has_any = [id = database->id](const auto& list) {
+    return std::ranges::any_of(list, [id](const auto& one) { return one->database_id == id; });
+  };
+  if (!has_any(catalog->tables) && !has_any(catalog->views) && !has_any(catalog->types) &&
+      !has_any(catalog->routines))
+    co_return SqlStatus();
+  co_return Unsupported("changing the locale of a database with tables, views, types or functions")
+      .WithHint("Create a database with that locale, and restore a dump into it.");
+}
+
 Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto id, co_await LockName(name, context));
   if (!id.has_value()) co_return errors::UndefinedDatabase(name);
@@ -242,6 +276,7 @@ Task<SqlStatus> AlterDatabase(std::string name, DatabaseOptions options, SchemaC
   }
   SetFlags(options, &database);
   CO_RETURN_IF_ERROR(co_await SetTablespaceOfDatabase(options.tablespace, &database, context));
+  CO_RETURN_IF_ERROR(co_await SetLocaleOfDatabase(&options.locale, &database, context));
   PutDescriptor(context->txn, database);
   context->changes->changed = true;
   co_return SqlStatus();
@@ -252,9 +287,10 @@ Task<SqlResult<DatabaseDescriptor>> FindOrPutTemplate(kv::Db* db, kv::Txn* txn) 
   CO_ASSIGN_OR_RETURN(const auto entry,
                       co_await Catalog::FindEntry(txn, 0, database.name, /*lock=*/true));
   if (entry.has_value()) {
-    database.id = entry->id;
-    co_return database;
+    CO_ASSIGN_OR_RETURN(const auto found, co_await Catalog::FindDatabase(txn, database.name));
+    co_return found.value();
   }
+  CO_ASSIGN_OR_RETURN(database.locale, co_await ReadDefaultLocale(txn));
   CO_ASSIGN_OR_RETURN(database.id, co_await PutEmptyContents(db, txn));
   PutDatabase(txn, database);
   CO_RETURN_IF_ERROR(co_await NoteRolesChange(txn, RolesChange::kAdds));
@@ -296,7 +332,7 @@ Task<SqlResult<std::string>> CreateDatabase(const ast::CreateDatabaseStatement* 
   if (there.has_value() || IsTemplateName(create->name)) {
     co_return errors::DuplicateDatabase(create->name);
   }
-  CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(&options, &database.tablespace, context));
+  CO_ASSIGN_OR_RETURN(database.id, co_await PutContents(&options, &database, context));
   PutDatabase(context->txn, database);
   PutPrivilegeVersion(context->txn, database.id);
   CO_RETURN_IF_ERROR(co_await ChangeRoles(RolesChange::kAdds, context));

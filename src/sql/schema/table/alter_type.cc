@@ -14,6 +14,7 @@
 #include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/index_method.h"
+#include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
@@ -36,10 +37,10 @@ namespace {
 // Whether every value of `from` is one of `to`, and is stored as the same bytes.
 bool IsWider(Type from, Type to) {
   const auto text = [](Type type) {
-    return type.id == TypeId::kText || type.id == TypeId::kVarchar;
+    return Uncollated(type.id) == TypeId::kText || Uncollated(type.id) == TypeId::kVarchar;
   };
   if (from == to) return true;
-  if (!text(from) || !text(to)) return false;
+  if (!text(from) || !text(to) || CollationOf(from.id) != CollationOf(to.id)) return false;
   const std::optional<int> most = LengthOf(to);
   const std::optional<int> had = LengthOf(from);
   return !most.has_value() || (had.has_value() && *had <= *most);
@@ -205,7 +206,7 @@ class TypeChange {
   bool KeepsKeys(uint32_t id) const {
     const ColumnDescriptor& column = ColumnIn(before_, id);
     const Type to = ColumnIn(table_, id).type;
-    if (column.collation_version != CollationVersion(CollationOf(to.id))) return false;
+    if (column.collation_version != KeyVersionHere(table_, ColumnIn(table_, id))) return false;
     const bool keeps_modifier = to.id == TypeId::kInterval ||
                                 (to.id == TypeId::kNumeric && PrecisionScaleOf(to).has_value());
     if (IsWider(column.type, to) || keeps_modifier || !KeyMayLose(column.type)) return true;

@@ -206,14 +206,19 @@ bool AddReferencingTable(DescriptorId child, TableDescriptor* parent) {
 }
 
 SqlStatus CheckReferenceTypes(const KeyConstraint& made, const TableDescriptor& child,
-                              const TableDescriptor& parent) {
+                              const TableDescriptor& parent, ClusterFormat format) {
   for (size_t i = 0; i < made.column_ids.size(); ++i) {
     const ColumnDescriptor& own = ColumnOf(child, made.column_ids[i]);
     const ColumnDescriptor& referenced = ColumnOf(parent, made.referenced_column_ids[i]);
     if (HaveEqualKeys(own.type.id, referenced.type.id)) continue;
     if (IsInteger(own.type.id) && referenced.type.id == TypeId::kNumeric) continue;
     if (HaveEqualKeys(Uncollated(own.type.id), Uncollated(referenced.type.id))) {
-      return Unsupported("a foreign key between columns of different collations");
+      // Under all deterministic collations, the same texts are equal.
+      if (!IsDeterministic(CollationOf(own.type.id)) ||
+          !IsDeterministic(CollationOf(referenced.type.id)))
+        return Unsupported("a foreign key between a nondeterministic collation and another one");
+      if (format >= ClusterFormat::kNinth) continue;
+      return NeedsFinalizing("a foreign key between columns of different collations");
     }
     const std::optional<Cast> cast = FindCast(own.type.id, referenced.type.id);
     if (cast.has_value() && cast->context == CastContext::kImplicit) {
@@ -272,7 +277,7 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
     CO_RETURN_IF_ERROR(co_await CheckNotCronTable(&parent, "reference", context));
   }
   CO_RETURN_IF_ERROR(NameIt(*constraint, columns, *table, &made));
-  CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent));
+  CO_RETURN_IF_ERROR(CheckReferenceTypes(made, *table, parent, context->format));
   made.on_delete = LetterOf(references.on_delete);
   made.on_update = LetterOf(references.on_update);
   CO_ASSIGN_OR_RETURN(made.on_delete_columns, IdsOf(*table, references.on_delete_columns));

@@ -24,7 +24,7 @@ Task<SqlResult<size_t>> AddForeignKey(const ast::Constraint* constraint, ast::Na
 bool AddReferencingTable(DescriptorId child, TableDescriptor* parent);
 // 42804 where the columns of both cannot be compared.
 SqlStatus CheckReferenceTypes(const ConstraintDescriptor& made, const TableDescriptor& child,
-                              const TableDescriptor& parent);
+                              const TableDescriptor& parent, ClusterFormat format);
 // Makes the hidden indexes that foreign keys of the table want, and drops those that none does.
 // `before`: the table as its rows are now; null: it has none. Those of an open table are filled
 // later (alter/row_work.h).

@@ -13,6 +13,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -59,11 +60,15 @@ SqlResult<uint32_t> KeyColumnFor(const ast::Expr& expr, TableDescriptor* table,
 }
 
 // Whether the collation and operator class, if any, order as the type does by itself.
-bool HasDefaultOrder(const ast::IndexElement& element, TypeId type) {
-  constexpr std::string_view kByBytes[] = {"C", "POSIX", "default"};
+// Only ranges depend on the order of texts.
+bool HasDefaultOrder(const ast::IndexElement& element, TypeId type, bool has_ranges) {
+  const auto is_like_column = [&](const std::string& name) {
+    const bool is_c = name == "C" || name == "POSIX";
+    const Collation rules = is_c ? RulesOfKeys(kCCollation) : Collation::kDefault;
+    return (is_c || name == "default") && (!has_ranges || rules == RulesOfKeys(CollationOf(type)));
+  };
   const bool collation =
-      element.collation.empty() ||
-      (IsCollatable(type) && std::ranges::count(kByBytes, element.collation.back()) > 0);
+      element.collation.empty() || (IsCollatable(type) && is_like_column(element.collation.back()));
   return collation &&
          (element.operator_class.empty() ||
           element.operator_class.back() == fmt::format("{}_ops", GetType(Uncollated(type)).name));
@@ -88,8 +93,9 @@ std::string_view InfinityOf(const ast::Expr& expr) {
   return is ? std::string_view(names[0]) : std::string_view();
 }
 
-SqlResult<std::string> RangeBoundOf(const ast::ExprList& exprs, const std::vector<Type>& types,
+SqlResult<std::string> RangeBoundOf(const ast::ExprList& exprs, const TableDescriptor& parent,
                                     std::string_view side, const SchemaContext& context) {
+  const std::vector<Type> types = PartitionKeyTypes(parent);
   if (exprs.size() != types.size()) {
     return InvalidBound(
         fmt::format("{} must specify exactly one value per partitioning column", side));
@@ -108,7 +114,7 @@ SqlResult<std::string> RangeBoundOf(const ast::ExprList& exprs, const std::vecto
     if (!open.empty()) continue;
     ASSIGN_OR_RETURN(const Datum value, BoundValue(*exprs[i], types[i], context));
     if (value.is_null()) return InvalidPartitioning("cannot specify NULL in range bound");
-    EncodeKeyColumn(types[i], value, /*descending=*/false, &bytes);
+    EncodeKeyColumn({types[i], parent.text_rules}, value, /*descending=*/false, &bytes);
   }
   return bytes;
 }
@@ -153,7 +159,8 @@ SqlStatus SetPartitionKey(const ast::CreateTableStatement& create, TableDescript
     const bool by_rules = IsCollated(column.type.id) && !ComparesBytes(CollationOf(column.type.id));
     const bool hashes_bytes = by.strategy == "hash" && element.collation.empty() &&
                               IsDeterministic(CollationOf(column.type.id));
-    if ((by_rules && !hashes_bytes) || !HasDefaultOrder(element, column.type.id)) {
+    if ((by_rules && !hashes_bytes) ||
+        !HasDefaultOrder(element, column.type.id, by.strategy == "range")) {
       return Unsupported("a collation or operator class in a partition key");
     }
     if (by.strategy == "hash" && !HasPartitionHash(Uncollated(column.type.id))) {
@@ -245,8 +252,8 @@ SqlResult<Partition> BindBound(const ast::PartitionBound& bound, const TableDesc
   if (strategy == 'h') return HashBoundOf(bound, parent);
   const std::vector<Type> types = PartitionKeyTypes(parent);
   if (strategy == 'r') {
-    ASSIGN_OR_RETURN(made.lower, RangeBoundOf(bound.in, types, "FROM", context));
-    ASSIGN_OR_RETURN(made.upper, RangeBoundOf(bound.to, types, "TO", context));
+    ASSIGN_OR_RETURN(made.lower, RangeBoundOf(bound.in, parent, "FROM", context));
+    ASSIGN_OR_RETURN(made.upper, RangeBoundOf(bound.to, parent, "TO", context));
     if (made.lower < made.upper) return made;
     return InvalidPartitioning(
         fmt::format("empty range bound specified for partition \"{}\"", name));
@@ -254,7 +261,7 @@ SqlResult<Partition> BindBound(const ast::PartitionBound& bound, const TableDesc
   for (const ast::ExprPtr& expr : bound.in) {
     ASSIGN_OR_RETURN(const Datum value, BoundValue(*expr, types[0], context));
     std::string bytes;
-    EncodeKeyColumn(types[0], value, /*descending=*/false, &bytes);
+    EncodeKeyColumn({types[0], parent.text_rules}, value, /*descending=*/false, &bytes);
     if (std::ranges::count(made.values, bytes) == 0) made.values.push_back(std::move(bytes));
   }
   return made;

@@ -22,6 +22,7 @@
 #include "sql/types/limits.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/text/collation_names.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -391,6 +392,7 @@ Task<SqlResult<std::string>> CreateTableAs(const ast::CreateTableAsStatement* cr
   TableDescriptor table;
   table.name = create->name.name;
   table.database_id = context->scope.database_id;
+  table.text_rules = CurrentTextRules();
   table.owner = context->scope.user;
   CO_ASSIGN_OR_RETURN(table.schema_id, co_await SchemaToCreateIn(create->name, context));
   SqlStatus free = co_await CheckNameIsFree(table.schema_id, table.name, context);

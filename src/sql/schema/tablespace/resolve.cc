@@ -10,6 +10,7 @@
 #include "sql/schema/tablespace/placement_wait.h"
 #include "sql/schema/tablespace/statements.h"
 #include "sql/types/errors.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -49,6 +50,21 @@ Task<SqlStatus> CheckTakesTables(kv::TablespaceId id, SchemaContext* context) {
   co_return SqlStatus();
 }
 
+// A new table takes the rules for its keys from the session. That has other ones than its database
+// if it began during ALTER DATABASE, or if root logged in before the node could read them.
+Task<SqlResult<DatabaseDescriptor>> ReadDatabaseToCreateIn(SchemaContext* context) {
+  CO_ASSIGN_OR_RETURN(
+      const std::optional<Descriptor> stored,
+      co_await Catalog::ReadDescriptor(context->txn, context->scope.database_id, /*lock=*/false));
+  if (!stored.has_value()) co_return errors::UndefinedDatabase(context->scope.database);
+  const auto& database = std::get<DatabaseDescriptor>(*stored);
+  if (database.locale.rules == CurrentTextRules()) co_return database;
+  co_return errors::Make(
+      sqlstate::kObjectNotInPrerequisiteState,
+      fmt::format("database \"{}\" has another default collation than this session", database.name))
+      .WithHint("Connect to the database again.");
+}
+
 // A load writes past its transaction, so validating the read would come too late: a dropped
 // tablespace's span loses its placement.
 constexpr kv::LockStrength kKeepsTablespace = kv::LockStrength::kShared;
@@ -75,11 +91,8 @@ Task<SqlResult<kv::TablespaceId>> ResolveTablespaceOfDatabase(std::string name,
 
 Task<SqlResult<kv::TablespaceId>> TablespaceOfCurrentDatabase(SchemaContext* context) {
   if (context->host->creates_temporary()) co_return kv::kDefaultTablespace;
-  CO_ASSIGN_OR_RETURN(
-      const std::optional<Descriptor> stored,
-      co_await Catalog::ReadDescriptor(context->txn, context->scope.database_id, /*lock=*/false));
-  if (!stored.has_value()) co_return errors::UndefinedDatabase(context->scope.database);
-  co_return std::get<DatabaseDescriptor>(*stored).tablespace;
+  CO_ASSIGN_OR_RETURN(const DatabaseDescriptor database, co_await ReadDatabaseToCreateIn(context));
+  co_return database.tablespace;
 }
 
 Task<SqlResult<kv::TablespaceId>> TablespaceOfNewTable(std::string clause,

@@ -15,6 +15,7 @@
 #include "sql/types/errors.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation_names.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -137,11 +138,10 @@ SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
   }
   ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(collation, context.view));
   if (found.oid != kDefaultCollationOid) column->collation = found.oid;
-  // By bytes is how texts without a collation compare, too, and these are faster.
   const Collation rules = RulesOfKeys(found.rules);
   if (IsCollatable(column->type.id)) {
     column->type.id = WithCollation(column->type.id, rules);
-  } else if (rules != Collation::kDefault) {
+  } else if (rules != Collation::kDefault && rules != RulesOfValues(column->type.id)) {
     return Unsupported("a column of type " + FormatType(column->type.id) + " with a collation");
   }
   return {};

@@ -35,6 +35,8 @@ SqlResult<DescriptorId> BindRangeCollation(const ast::Names& name, TypeId subtyp
   ColumnDescriptor column;
   column.type = Type{subtype};
   RETURN_IF_ERROR(SetCollation(name, &column, context));
+  if (CollationOf(column.type.id) == kCCollation)
+    return Unsupported("a range with collation \"C\" in a database that sorts by a language");
   if (IsCollated(column.type.id) || column.collation >= kFirstUserId)
     return Unsupported("a range with an ICU or user-defined collation");
   return column.collation;

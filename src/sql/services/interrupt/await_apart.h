@@ -15,14 +15,14 @@
 #include <string_view>
 #include <utility>
 
-#include "base/statement_context.h"
 #include "runtime/task.h"
 #include "sql/services/interrupt/interrupt.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 
 // The StatementContext of a session, through which a wait finds the session's interrupt.
-class InterruptibleStatement : public StatementContext {
+class InterruptibleStatement : public StatementInDatabase {
  public:
   // Returns null outside a statement, as in any coroutine that was started in a TaskScope.
   static Interrupt* CurrentInterrupt();
@@ -38,9 +38,9 @@ class InterruptibleStatement : public StatementContext {
   void ThrowIfCancelled() const final;
 
  protected:
-  // Both outlive it. `memory` may be null.
-  InterruptibleStatement(Interrupt* interrupt, MemoryPool* memory)
-      : StatementContext(memory), interrupt_(*interrupt) {}
+  // All outlive it. `memory` may be null.
+  InterruptibleStatement(Interrupt* interrupt, MemoryPool* memory, const TextRules* rules)
+      : StatementInDatabase(memory, rules), interrupt_(*interrupt) {}
   ~InterruptibleStatement() = default;
 
  private:

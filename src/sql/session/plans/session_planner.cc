@@ -368,8 +368,10 @@ Task<SqlResult<std::vector<Datum>>> SessionPlanner::ArgumentsOf(
 const std::string& SessionPlanner::CacheScope() {
   if (!cache_scope_.empty() && cache_scope_epoch_ == settings_.plan_epoch()) return cache_scope_;
   const FormatSettings& format = settings_.format();
+  const TextRules& rules = state_.database().locale.rules;
   cache_scope_ = fmt::format(
-      "{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id, settings_.user().id,
+      "{} {} {}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}\n", state_.database().id,
+      static_cast<uint32_t>(rules.order), static_cast<uint32_t>(rules.letters), settings_.user().id,
       settings_.planning().row_security, settings_.planning().restricts_views,
       JoinNames(settings_.search_path()), settings_.Show("TimeZone").value_or(""),
       format.extra_float_digits, static_cast<int>(format.bytea_output),

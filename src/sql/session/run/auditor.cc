@@ -180,11 +180,12 @@ Task<SqlStatus> Auditor::Begin(const StatementCall* call, std::string_view tag) 
 }
 
 Task<void> Auditor::TryApplySettings() {
-  const std::optional<InitialSettings> initial = co_await reader_->TryRead();
+  const std::optional<LoginSettings> initial = co_await reader_->TryRead();
   if (!initial.has_value()) co_return;
   reader_.reset();
+  if (state_.database().id == kDefaultDatabaseId) SetLocale(initial->default_locale, &state_);
   // The other settings stay, because they would change the meaning of statements in mid-session.
-  for (const auto& [name, value] : initial->For(kRootRoleId, state_.database().id)) {
+  for (const auto& [name, value] : initial->settings.For(kRootRoleId, state_.database().id)) {
     if (IsAuditSetting(name)) state_.settings().SetInitial(name, value);
   }
 }

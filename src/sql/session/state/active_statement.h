@@ -11,9 +11,10 @@ namespace steno::sql {
 
 class ActiveStatement final : public InterruptibleStatement {
  public:
-  // `interrupt` and `memory` outlive it. `memory` and `text` may be null.
-  ActiveStatement(Interrupt* interrupt, MemoryPool* memory, std::shared_ptr<const std::string> text)
-      : InterruptibleStatement(interrupt, memory), text_(std::move(text)) {}
+  // `interrupt`, `memory` and `rules` outlive it. `memory` and `text` may be null.
+  ActiveStatement(Interrupt* interrupt, MemoryPool* memory, const TextRules* rules,
+                  std::shared_ptr<const std::string> text)
+      : InterruptibleStatement(interrupt, memory, rules), text_(std::move(text)) {}
 
   // The fingerprint is the queryid of pg_stat_statements, if the text is a single statement.
   std::string Describe() const override;

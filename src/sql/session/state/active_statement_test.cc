@@ -53,7 +53,8 @@ Task<SqlStatus> AwaitWithoutError(std::function<void()> compute) {
 }
 
 Task<void> ServeStatement(Interrupt* interrupt, Task<SqlStatus> statement, SqlStatus* status) {
-  const ActiveStatement active(interrupt, nullptr,
+  const TextRules rules;
+  const ActiveStatement active(interrupt, nullptr, &rules,
                                std::make_shared<const std::string>("SELECT 7;"));
   *status = co_await statement;
 }

@@ -70,6 +70,13 @@ Task<SqlStatus> PauseForAdvisoryLock(SessionState* state, int64_t micros) {
 
 }  // namespace
 
+void SetLocale(DatabaseLocale locale, SessionState* state) {
+  state->settings().SetInitial("lc_collate", locale.collate);
+  state->settings().SetInitial("lc_ctype", locale.ctype);
+  state->settings().ForgetPlans();
+  state->database().locale = std::move(locale);
+}
+
 SessionState::SessionState(const SessionServices* services, SessionOptions options,
                            DatabaseDescriptor database, Settings::Role login, Rng rng,
                            Callbacks callbacks)

@@ -47,7 +47,7 @@ class SessionState {
 
   const SessionServices& services() const { return services_; }
   const SessionOptions& options() const { return options_; }
-  const DatabaseDescriptor& database() const { return database_; }
+  DatabaseDescriptor& database() { return database_; }
   Rng& rng() { return rng_; }
   Interrupt& interrupt() { return *interrupt_; }
   // statement_timeout. A retry does not restart it.
@@ -132,7 +132,7 @@ class SessionState {
 
   const SessionServices& services_;
   const SessionOptions options_;
-  const DatabaseDescriptor database_;
+  DatabaseDescriptor database_;
   Rng rng_;
   const std::shared_ptr<Interrupt> interrupt_;
   Deadline deadline_;
@@ -160,5 +160,8 @@ class SessionState {
   LoadedCatalogPtr names_;
   int64_t statement_micros_ = 0;
 };
+
+// Gives the session the locale of its database, which a login without a quorum learns only later.
+void SetLocale(DatabaseLocale locale, SessionState* state);
 
 }  // namespace steno::sql

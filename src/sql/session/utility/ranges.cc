@@ -185,7 +185,8 @@ Task<SqlResult<kv::Key>> SplitKey(const ast::ExprList* point, Place place, Sessi
       co_return errors::NullNotAllowed("column \"" + column.name + "\" is never null")
           .At((*point)[i]->position);
     }
-    EncodeKeyColumn(column.type, value, place.index->columns[i].descending, &key);
+    EncodeKeyColumn(place.table->KeyTypeOf(column), value, place.index->columns[i].descending,
+                    &key);
   }
   co_return key;
 }

@@ -12,6 +12,7 @@
 
 #include "sql/types/numeric/numeric.h"
 #include "sql/types/sql_error.h"
+#include "sql/types/text_rules.h"
 
 namespace steno::sql {
 
@@ -55,8 +56,8 @@ void AppendJsonb(const JsonValue& value, std::string* out);
 // `"..."` with JSON's escapes.
 void AppendJsonString(std::string_view text, std::string* out);
 
-// The order of jsonb's btree operator class. REQUIRES: normalised.
-int CompareJson(const JsonValue& a, const JsonValue& b);
+// The order of jsonb's btree operator class, with strings in `order`. REQUIRES: normalised.
+int CompareJson(const JsonValue& a, const JsonValue& b, Collation order = {});
 // Whether `a` @> `b`. REQUIRES: normalised.
 bool JsonContains(const JsonValue& a, const JsonValue& b);
 

@@ -3,6 +3,7 @@
 
 #include "sql/types/evaluation_scope.h"
 #include "sql/types/json/json.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/text/text_util.h"
 
 namespace steno::sql {
@@ -92,7 +93,10 @@ void AppendJsonb(const JsonValue& value, std::string* out) {
   }
 }
 
-int CompareJson(const JsonValue& a, const JsonValue& b) {
+int CompareJson(const JsonValue& a, const JsonValue& b, Collation order) {
+  const auto compare_strings = [order](std::string_view x, std::string_view y) {
+    return x == y ? 0 : CompareTexts(order, x, y);
+  };
   if (a.kind != b.kind) return Sign(a.kind<b.kind, a.kind> b.kind);
   switch (a.kind) {
     case JsonValue::Kind::kNull:
@@ -100,7 +104,7 @@ int CompareJson(const JsonValue& a, const JsonValue& b) {
     case JsonValue::Kind::kBool:
       return a.boolean - b.boolean;
     case JsonValue::Kind::kString:
-      return a.string.compare(b.string);
+      return compare_strings(a.string, b.string);
     case JsonValue::Kind::kNumber: {
       const SqlResult<Numeric> x = Numeric::Parse(a.string);
       const SqlResult<Numeric> y = Numeric::Parse(b.string);
@@ -112,7 +116,7 @@ int CompareJson(const JsonValue& a, const JsonValue& b) {
         return Sign(a.items.size() < b.items.size(), a.items.size() > b.items.size());
       }
       for (size_t i = 0; i < a.items.size(); ++i) {
-        if (const int c = CompareJson(a.items[i], b.items[i]); c != 0) return c;
+        if (const int c = CompareJson(a.items[i], b.items[i], order); c != 0) return c;
       }
       return 0;
     case JsonValue::Kind::kObject:
@@ -120,8 +124,9 @@ int CompareJson(const JsonValue& a, const JsonValue& b) {
         return Sign(a.members.size() < b.members.size(), a.members.size() > b.members.size());
       }
       for (size_t i = 0; i < a.members.size(); ++i) {
-        if (const int c = a.members[i].first.compare(b.members[i].first); c != 0) return c;
-        if (const int c = CompareJson(a.members[i].second, b.members[i].second); c != 0) return c;
+        if (const int c = compare_strings(a.members[i].first, b.members[i].first); c != 0) return c;
+        if (const int c = CompareJson(a.members[i].second, b.members[i].second, order); c != 0)
+          return c;
       }
       return 0;
   }

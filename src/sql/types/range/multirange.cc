@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/types/range/own_ranges.h"
+#include "sql/types/text/current_rules.h"
 #include "sql/types/wire_bytes.h"
 
 namespace steno::sql {
@@ -24,7 +25,14 @@ SqlResult<std::vector<std::string>> Sorted(TypeId range_type,
     ASSIGN_OR_RETURN(const Datum made, MakeRange(range_type, range));
     if (!ToRange(range_type, made).empty) out.emplace_back(made.as_string());
   }
-  std::ranges::sort(out, {}, [&](const std::string& v) { return KeyOfRange(range_type, v); });
+  const TextRules rules = CurrentTextRules();
+  if (rules.sorts_by_language() && HasTextBounds(range_type)) {
+    std::ranges::sort(out, {}, [&](const std::string& v) {
+      return KeyOfTextRanges(range_type, Datum::String(v), rules.order);
+    });
+  } else {
+    std::ranges::sort(out, {}, [&](const std::string& v) { return KeyOfRange(range_type, v); });
+  }
   return out;
 }
 
@@ -93,6 +101,18 @@ SqlResult<Datum> MakeMultirange(TypeId type, const std::vector<RangeValue>& rang
     AppendInt32(static_cast<int32_t>(merged.size()), &out);
   }
   return Datum::String(out);
+}
+
+bool HasTextBounds(TypeId type) {
+  return IsOwnRangeId(type) && IsCollatable(BoundTypeOf(IsRange(type) ? type : RangeIn(type)));
+}
+
+std::string KeyOfTextRanges(TypeId type, const Datum& value, Collation order) {
+  const TypeId range_type = IsRange(type) ? type : RangeIn(type);
+  std::string key;
+  for (const RangeValue& range : ToRanges(type, value))
+    AppendRangeKey(range_type, range, order, &key);
+  return key;
 }
 
 std::string_view KeyOfMultirange(TypeId type, std::string_view value) {

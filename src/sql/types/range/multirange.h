@@ -47,6 +47,10 @@ RangeList ToRanges(TypeId type, const Datum& value);
 // What multiranges are compared by, and the multirange that has it.
 std::string_view KeyOfMultirange(TypeId type, std::string_view value);
 std::string MultirangeOfKey(TypeId type, std::string key);
+// Whether it is a range or a multirange type with texts as bounds.
+bool HasTextBounds(TypeId type);
+// What the values of such a type are compared by if texts are in `order`.
+std::string KeyOfTextRanges(TypeId type, const Datum& value, Collation order);
 
 SqlResult<Datum> ParseMultirange(std::string_view text, TypeId type,
                                  const FormatSettings& settings);

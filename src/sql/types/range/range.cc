@@ -164,8 +164,27 @@ TypeId RangeOver(TypeId bound) {
   return TypeId::kInvalid;
 }
 
+void AppendRangeKey(TypeId type, const RangeValue& range, Collation order, std::string* out) {
+  const KeyType bound{Type{BoundTypeOf(type)}, {.order = order}};
+  out->push_back(range.empty ? kEmpty : kFinite);
+  if (range.empty) return;
+  if (range.lower.value.is_null()) {
+    out->push_back(kLowest);
+  } else {
+    out->push_back(kFinite);
+    EncodeKeyColumn(bound, range.lower.value, /*descending=*/false, out);
+    out->push_back(range.lower.inclusive ? '\x00' : '\x01');
+  }
+  if (range.upper.value.is_null()) {
+    out->push_back(kHighest);
+  } else {
+    out->push_back(kFinite);
+    EncodeKeyColumn(bound, range.upper.value, /*descending=*/false, out);
+    out->push_back(range.upper.inclusive ? '\x01' : '\x00');
+  }
+}
+
 SqlResult<Datum> MakeRange(TypeId type, RangeValue range) {
-  const Type bound{BoundTypeOf(type)};
   for (Bound* const one : {&range.lower, &range.upper}) {
     one->inclusive = one->inclusive && !one->value.is_null();
   }
@@ -180,22 +199,9 @@ SqlResult<Datum> MakeRange(TypeId type, RangeValue range) {
     RETURN_IF_ERROR(MakeCanonical(type, &range));
     range.empty = IsNothing(type, range);
   }
-  if (range.empty) return Datum::String(std::string_view(&kEmpty, 1));
-  std::string out(1, kFinite);
-  if (range.lower.value.is_null()) {
-    out.push_back(kLowest);
-  } else {
-    out.push_back(kFinite);
-    EncodeKeyColumn(bound, range.lower.value, /*descending=*/false, &out);
-    out.push_back(range.lower.inclusive ? '\x00' : '\x01');
-  }
-  if (range.upper.value.is_null()) {
-    out.push_back(kHighest);
-  } else {
-    out.push_back(kFinite);
-    EncodeKeyColumn(bound, range.upper.value, /*descending=*/false, &out);
-    out.push_back(range.upper.inclusive ? '\x01' : '\x00');
-  }
+  std::string out;
+  AppendRangeKey(type, range, Collation{}, &out);
+  if (range.empty) return Datum::String(out);
   AppendRangeTail(type, range, &out);
   return Datum::String(out);
 }
@@ -214,7 +220,7 @@ std::string RangeOfKey(TypeId type, std::string key) {
 }
 
 bool TakeRangeKey(TypeId type, std::string_view* in, RangeValue* range) {
-  const Type bound{BoundTypeOf(type)};
+  const KeyType bound = BytewiseKey(Type{BoundTypeOf(type)});
   const auto take = [&](char* c) {
     if (in->empty()) return false;
     *c = in->front();

@@ -21,6 +21,7 @@
 #include "sql/types/datum.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
+#include "sql/types/text_rules.h"
 #include "sql/types/type.h"
 
 namespace steno::sql {
@@ -63,6 +64,8 @@ struct RangeValue {
 SqlResult<Datum> MakeRange(TypeId type, RangeValue range);
 // REQUIRES: the value is of the type.
 RangeValue ToRange(TypeId type, const Datum& value);
+// Appends bytes that have the order of ranges, if texts are in `order`. A value has the default.
+void AppendRangeKey(TypeId type, const RangeValue& range, Collation order, std::string* out);
 // Takes the key of a range off the front of *in; false where it is none.
 bool TakeRangeKey(TypeId type, std::string_view* in, RangeValue* range);
 // The size of the tail of a range that is not empty; 0 for types without one.

@@ -3,19 +3,25 @@
 #include <unicode/uchar.h>
 #include <unicode/ucol.h>
 #include <unicode/uenum.h>
+#include <unicode/uiter.h>
 #include <unicode/uloc.h>
+#include <unicode/uset.h>
 #include <unicode/ustring.h>
 
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <map>
 #include <memory>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
 #include "base/check.h"
+#include "base/encoding.h"
+#include "base/utf8.h"
 #include "sql/types/errors.h"
 #include "sql/types/text/collation_names.h"
 #include "sql/types/text/text_util.h"
@@ -205,6 +211,16 @@ TypeId WithCollation(TypeId type, Collation collation) {
   return TypeId{bits | kArrayBit | static_cast<uint32_t>(kind - std::begin(kArrayKinds))};
 }
 
+bool AreKnownRules(Collation collation) {
+  if (ComparesBytes(collation)) {
+    return collation == Collation::kDefault || collation == kCCollation ||
+           collation == kCodePointCollation;
+  }
+  const uint32_t behind = Bits(collation) - Bits(CollationOfLocale(0));
+  return (Bits(collation) & kTypeMask) == 0 &&
+         behind >> kCollationLocaleShift < IcuLocales().size();
+}
+
 SqlResult<Collation> IcuCollation(std::string_view locale, bool deterministic) {
   const std::string name(locale);
   char base[ULOC_FULLNAME_CAPACITY];
@@ -289,7 +305,121 @@ void AppendSortKey(Collation collation, std::string_view text, std::string* out)
   out->pop_back();
 }
 
+uint64_t SortKeyPrefix(Collation collation, std::string_view text) {
+  UCharIterator characters;
+  uiter_setUTF8(&characters, text.empty() ? "" : text.data(), static_cast<int32_t>(text.size()));
+  std::array<uint32_t, 2> state = {};
+  std::array<uint8_t, sizeof(uint64_t)> bytes = {};
+  UErrorCode status = U_ZERO_ERROR;
+  ucol_nextSortKeyPart(CollatorFor(collation), &characters, state.data(), bytes.data(),
+                       static_cast<int32_t>(bytes.size()), &status);
+  CHECK(U_SUCCESS(status)) << u_errorName(status);
+  uint64_t prefix = 0;
+  for (const uint8_t byte : bytes) prefix = prefix << 8 | byte;
+  return prefix;
+}
+
+// A sort key has no zero, which is the only byte that is escaped.
+constexpr std::string_view kSortKeyEnd("\x00\x01", 2);
+
+void AppendTextKey(Collation collation, std::string_view text, std::string* out) {
+  if (!ComparesBytes(collation)) {
+    AppendSortKey(collation, text, out);
+    out->append(kSortKeyEnd);
+  }
+  if (IsDeterministic(collation)) EncodeBytes(text, out);
+}
+
+bool SkipSortKey(Collation collation, std::string_view* in) {
+  if (ComparesBytes(collation)) return true;
+  const size_t end = in->find('\0');
+  if (end == std::string_view::npos || !in->substr(end).starts_with(kSortKeyEnd)) return false;
+  in->remove_prefix(end + kSortKeyEnd.size());
+  return true;
+}
+
 namespace {
+
+// The characters that sort as one letter with a following one, as the c of the Czech ch does.
+const std::set<UChar32>& JoiningCharacters(Collation collation) {
+  constexpr size_t kKnownMax = 32;
+  thread_local std::map<Collation, std::set<UChar32>> known;
+  if (const auto found = known.find(collation); found != known.end()) return found->second;
+  const std::unique_ptr<USet, decltype(&uset_close)> contractions(uset_openEmpty(), &uset_close);
+  UErrorCode status = U_ZERO_ERROR;
+  ucol_getContractionsAndExpansions(CollatorFor(collation), contractions.get(), nullptr,
+                                    /*addPrefixes=*/0, &status);
+  std::set<UChar32> joining;
+  for (int32_t item = 0; item < uset_getItemCount(contractions.get()); ++item) {
+    std::array<UChar, 64> units;
+    UChar32 first = 0;
+    UChar32 last = 0;
+    const int32_t size = uset_getItem(contractions.get(), item, &first, &last, units.data(),
+                                      static_cast<int32_t>(units.size()), &status);
+    CHECK(U_SUCCESS(status)) << u_errorName(status);
+    std::array<UChar32, 64> characters;
+    int32_t count = 0;
+    u_strToUTF32(characters.data(), static_cast<int32_t>(characters.size()), &count, units.data(),
+                 size, &status);
+    if (count > 0) joining.insert(characters.begin(), characters.begin() + count - 1);
+  }
+  CHECK(U_SUCCESS(status)) << u_errorName(status);
+  if (known.size() == kKnownMax) known.clear();
+  return known[collation] = std::move(joining);
+}
+
+// Whether what follows the character can change how it sorts.
+bool DependsOnNext(Collation collation, UChar32 character) {
+  UErrorCode status = U_ZERO_ERROR;
+  const bool reads_numbers =
+      ucol_getAttribute(CollatorFor(collation), UCOL_NUMERIC_COLLATION, &status) == UCOL_ON;
+  return (reads_numbers && u_isdigit(character) != 0) ||
+         u_getIntPropertyValue(character, UCHAR_TRAIL_CANONICAL_COMBINING_CLASS) != 0 ||
+         JoiningCharacters(collation).contains(character);
+}
+
+// The part of the sort key that has the letters, without their accents and case.
+std::string PrimaryWeightsOf(Collation collation, std::string_view text) {
+  std::string key;
+  AppendSortKey(collation, text, &key);
+  return key.substr(0, key.find('\x01'));
+}
+
+}  // namespace
+
+// The weights of every such text begin with those of the prefix. So any text is an upper bound
+// whose weights are greater and do not begin so.
+std::optional<TextRange> RangeOfPrefix(Collation collation, std::string_view prefix) {
+  constexpr uint32_t kLastInAllLanguages = 0xFFFF;
+  constexpr size_t kPrefixBytesMax = 256;
+  prefix = utf8::Truncate(prefix, kPrefixBytesMax);
+  for (size_t last = 0; !prefix.empty(); prefix = prefix.substr(0, last)) {
+    last = prefix.size() - 1;
+    while (last > 0 && utf8::IsContinuation(prefix[last])) --last;
+    const uint32_t character = utf8::Decode(prefix.substr(last));
+    if (DependsOnNext(collation, static_cast<UChar32>(character))) continue;
+    const std::string weights = PrimaryWeightsOf(collation, prefix);
+    for (const uint32_t next :
+         {character + 1, character + 2, uint32_t{'0'}, uint32_t{'a'}, kLastInAllLanguages}) {
+      if (next > 0x10FFFF || (next >= 0xD800 && next < 0xE000)) continue;
+      std::string high(prefix.substr(0, last));
+      utf8::Append(next, &high);
+      const std::string above = PrimaryWeightsOf(collation, high);
+      if (above > weights && !above.starts_with(weights))
+        return TextRange{std::string(prefix), std::move(high)};
+    }
+  }
+  return std::nullopt;
+}
+
+namespace {
+
+// Whether ICU would give what ChangeAsciiCase does, which is many times faster.
+bool HasAsciiCase(Collation collation, LetterCase to, std::string_view text) {
+  const std::string_view tag = IcuLocales()[LocaleOf(collation) - kFirstLocale];
+  return to != LetterCase::kTitle && !tag.starts_with("tr") && !tag.starts_with("az") &&
+         std::ranges::all_of(text, [](char c) { return static_cast<uint8_t>(c) < 0x80; });
+}
 
 std::string ChangeAsciiCase(LetterCase to, std::string_view text) {
   if (to == LetterCase::kLower) return AsciiLower(text);
@@ -306,7 +436,8 @@ std::string ChangeAsciiCase(LetterCase to, std::string_view text) {
 }  // namespace
 
 SqlResult<std::string> ChangeCase(Collation collation, LetterCase to, std::string_view text) {
-  if (ComparesBytes(collation)) return ChangeAsciiCase(to, text);
+  if (ComparesBytes(collation) || HasAsciiCase(collation, to, text))
+    return ChangeAsciiCase(to, text);
   const std::string locale = LanguageOf(collation);
   const Units units = ToUnits(text);
   const auto length = static_cast<int32_t>(units.size());

@@ -20,6 +20,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -34,6 +35,8 @@ enum class Collation : uint32_t { kDefault = 0 };
 inline constexpr int kCollationLocaleShift = 21;
 // By bytes, and case for ASCII alone.
 inline constexpr Collation kCCollation{1U << kCollationLocaleShift};
+// By bytes, and case as in Unicode: "C.utf8", in a database whose own rules are other ones.
+inline constexpr Collation kCodePointCollation{1U << kCollationLocaleShift | 1U << 3};
 // Nobody can say which rules: those of two columns contradict each other.
 inline constexpr Collation kOpenCollation{2U << kCollationLocaleShift};
 // The rules of the language at that place in IcuLocales(), as they are.
@@ -54,14 +57,12 @@ TypeId WithCollation(TypeId type, Collation collation);
 inline bool IsDeterministic(Collation collation) {
   return (static_cast<uint32_t>(collation) >> (kCollationLocaleShift - 1) & 1) == 0;
 }
-// Whether texts compare by their bytes, so that their keys are those of texts without a collation.
+// Whether the rules need no ICU. For kDefault, the database's decide instead (current_rules.h).
 inline bool ComparesBytes(Collation collation) {
   return collation < CollationOfLocale(0);
 }
-// The rules that the type of a column has: "C" sorts as texts without a collation do.
-inline Collation RulesOfKeys(Collation collation) {
-  return collation == kCCollation ? Collation::kDefault : collation;
-}
+// Whether a number that comes from outside names rules.
+bool AreKnownRules(Collation collation);
 // In the parameters of operators: a text under any rules.
 inline constexpr TypeId kAnyCollatedText{kFirstCollatedTypeId};
 
@@ -71,13 +72,28 @@ SqlResult<Collation> IcuCollation(std::string_view locale, bool deterministic);
 // The version of ICU's rules: "153.120". Empty where keys do not depend on one.
 std::string CollationVersion(Collation collation);
 
-// Negative, zero or positive. REQUIRES: not kDefault.
+// Negative, zero or positive. Here and below, kDefault stands for the order of bytes.
 int CompareTexts(Collation collation, std::string_view a, std::string_view b);
-// Bytes that compare as the texts do, but for what tells equal ones apart. The same requirement.
+// Bytes that compare as the texts do, but for what tells equal ones apart.
 void AppendSortKey(Collation collation, std::string_view text, std::string* out);
+// A number that is no greater for a text that comes no later. REQUIRES: the rules of a language.
+uint64_t SortKeyPrefix(Collation collation, std::string_view text);
+// Appends the key column of a text: escaped, its sort key under a language's rules, and then itself
+// if it decides among equal ones.
+void AppendTextKey(Collation collation, std::string_view text, std::string* out);
+// Takes the sort key, if there is one, off the front of such a key. Returns false on damage.
+bool SkipSortKey(Collation collation, std::string_view* in);
+
+struct TextRange {
+  std::string low;   // inclusive
+  std::string high;  // exclusive
+};
+// Returns a range with all texts that begin with the bytes of `prefix`, and usually few others.
+// REQUIRES: the rules of a language.
+std::optional<TextRange> RangeOfPrefix(Collation collation, std::string_view prefix);
 
 enum class LetterCase { kLower, kUpper, kTitle };
-// 54000 where it would be too long. The same requirement.
+// 54000 where it would be too long. REQUIRES: not kDefault.
 SqlResult<std::string> ChangeCase(Collation collation, LetterCase to, std::string_view text);
 
 }  // namespace steno::sql

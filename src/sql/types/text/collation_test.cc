@@ -20,8 +20,33 @@ namespace {
 
 std::string KeyOf(TypeId type, const Datum& value, bool descending) {
   std::string key;
-  EncodeKeyColumn(Type{type}, value, descending, &key);
+  EncodeKeyColumn(BytewiseKey(Type{type}), value, descending, &key);
   return key;
+}
+
+TEST(RangeOfPrefix, HasEveryTextWithThePrefix) {
+  const std::vector<std::string> pieces = {"a", "A", "c",  "h",      "z",      "Z",     "d", "s",
+                                           "é", "å", "ß",  "1",      "9",      "-",     " ", "и",
+                                           "ก", "เ", "中", "\u0306", "\u0323", "\uFFFF"};
+  std::vector<std::string> texts = pieces;
+  for (const std::string& first : pieces) {
+    for (const std::string& second : pieces) texts.push_back(first + second);
+  }
+  for (const char* locale : {"en", "cs", "da", "hu", "fr-CA", "th", "vi", "en-u-kn"}) {
+    const Collation rules = IcuCollation(locale, /*deterministic=*/true).value();
+    for (const std::string& prefix : texts) {
+      const std::optional<TextRange> range = RangeOfPrefix(rules, prefix);
+      if (!range.has_value()) continue;
+      ASSERT_LE(CompareTexts(rules, range->low, prefix), 0) << locale << " " << prefix;
+      for (const std::string& rest : pieces) {
+        ASSERT_LE(CompareTexts(rules, range->low, prefix + rest), 0)
+            << locale << " " << prefix << rest;
+        ASSERT_GT(CompareTexts(rules, range->high, prefix + rest), 0)
+            << locale << " " << prefix << rest;
+      }
+    }
+  }
+  EXPECT_EQ(RangeOfPrefix(IcuCollation("en", true).value(), "abc").value().high, "abd");
 }
 
 int SignOf(int order) {
@@ -65,9 +90,9 @@ class CollationRunner : public datadriven::Runner {
           << a.as_string() << " and " << b.as_string();
       std::string_view rest = x;
       Datum read;
-      ASSERT_TRUE(DecodeKeyColumn(Type{type}, descending, &rest, &read));
+      ASSERT_TRUE(DecodeKeyColumn(BytewiseKey(Type{type}), descending, &rest, &read));
       EXPECT_TRUE(rest.empty());
-      if (!KeyLosesDatum(Type{type}, a)) EXPECT_EQ(read.as_string(), a.as_string());
+      if (!KeyLosesDatum(BytewiseKey(Type{type}), a)) EXPECT_EQ(read.as_string(), a.as_string());
     }
     if (order == 0) EXPECT_EQ(Hash(type, a), Hash(type, b));
   }

@@ -5,8 +5,10 @@
 
 #include "base/utf8.h"
 #include "sql/types/errors.h"
+#include "sql/types/evaluation_scope.h"
 #include "sql/types/string_types.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/text/text_functions.h"
 #include "sql/types/text/text_util.h"
 
@@ -97,7 +99,12 @@ SqlResult<Datum> Chr(const Datum& code) {
 
 }  // namespace kernels
 
-std::string FoldCase(std::string_view text) {
+std::string FoldCase(std::string_view text, Collation letters) {
+  if (letters != Collation::kDefault) {
+    SqlResult<std::string> lower = ChangeCase(letters, LetterCase::kLower, text);
+    if (!lower.has_value()) AbortStatement(std::move(lower).error());
+    return *std::move(lower);
+  }
   using kernels::IsAscii;
   return IsAscii(text) ? AsciiLower(text) : kernels::MapCharacters(text, kernels::ToLower);
 }

@@ -5,7 +5,9 @@
 
 #include "sql/catalog/table_codec.h"
 #include "sql/exec/buffers/row_storage.h"
+#include "sql/types/numeric/numeric.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -23,11 +25,14 @@ bool SharesAnyColumn(const ForeignKey& key) {
   });
 }
 
-// Integers count as numeric, which they may reference.
+// Integers count as numeric, which they may reference. Texts may reference those of another
+// deterministic collation.
 void AppendReferenceValue(Type type, const Datum& value, std::string* out) {
-  if (!IsInteger(type.id)) return EncodeKeyColumn(type, value, /*descending=*/false, out);
+  if (IsDeterministic(CollationOf(type.id))) type = Uncollated(type);
+  const KeyType key{type, {.letters = CurrentTextRules().letters}};
+  if (!IsInteger(type.id)) return EncodeKeyColumn(key, value, /*descending=*/false, out);
   const Datum number = value.is_null() ? value : Datum::FromNumeric(Numeric(value.as_int()));
-  EncodeKeyColumn(Type{TypeId::kNumeric}, number, /*descending=*/false, out);
+  EncodeKeyColumn(BytewiseKey({TypeId::kNumeric}), number, /*descending=*/false, out);
 }
 
 std::string EncodeParentValues(const ForeignKey& key, const Row& values) {

@@ -3,22 +3,31 @@
 #include <memory>
 #include <utility>
 
+#include "sql/catalog/objects/templates.h"
+
 namespace steno::sql {
 namespace {
 
-using SettingsPromise = Promise<std::optional<InitialSettings>>;
+using SettingsPromise = Promise<std::optional<LoginSettings>>;
 
 Task<void> ReadInitialSettings(kv::Db* db, SettingsPromise read, Promise<bool> is_in_time) {
   const std::unique_ptr<kv::Txn> txn = BeginStartup(db);
-  SqlResult<InitialSettings> settings = co_await LoadInitialSettings(txn.get(), false);
+  SqlResult<LoginSettings> settings = co_await LoadLoginSettings(txn.get());
   co_await txn->Rollback();
-  std::optional<InitialSettings> found;
+  std::optional<LoginSettings> found;
   if (settings.has_value()) found = *std::move(settings);
   read.Set(std::move(found));
   is_in_time.Set(true);
 }
 
 }  // namespace
+
+Task<SqlResult<LoginSettings>> LoadLoginSettings(kv::Txn* txn) {
+  LoginSettings read;
+  CO_ASSIGN_OR_RETURN(read.settings, co_await LoadInitialSettings(txn, /*to_change=*/false));
+  CO_ASSIGN_OR_RETURN(read.default_locale, co_await ReadDefaultLocale(txn));
+  co_return read;
+}
 
 std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
   kv::TxnOptions options;
@@ -27,10 +36,10 @@ std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {
   return db->Begin(std::move(options));
 }
 
-Task<std::optional<InitialSettings>> InitialSettingsReader::TryRead() {
+Task<std::optional<LoginSettings>> InitialSettingsReader::TryRead() {
   if (slow_read_.has_value()) {
     if (!slow_read_->is_set()) co_return std::nullopt;
-    std::optional<InitialSettings> found = co_await slow_read_->GetFuture();
+    std::optional<LoginSettings> found = co_await slow_read_->GetFuture();
     slow_read_.reset();
     if (found.has_value()) co_return found;
   }

@@ -15,6 +15,12 @@ namespace steno::sql {
 // Begins a read-only transaction for what a login reads before its session exists.
 std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db);
 
+struct LoginSettings {
+  InitialSettings settings;
+  DatabaseLocale default_locale;  // a login to defaultdb reads nothing else of that database
+};
+Task<SqlResult<LoginSettings>> LoadLoginSettings(kv::Txn* txn);
+
 class InitialSettingsReader {
  public:
   static constexpr int64_t kWaitNs = 300'000'000;
@@ -24,11 +30,11 @@ class InitialSettingsReader {
 
   // Returns nullopt if the read fails or takes longer than kWaitNs. A slow read continues: later
   // calls return nullopt at once while it runs, and its result afterwards.
-  Task<std::optional<InitialSettings>> TryRead();
+  Task<std::optional<LoginSettings>> TryRead();
 
  private:
   const SessionServices& services_;
-  std::optional<Promise<std::optional<InitialSettings>>> slow_read_;
+  std::optional<Promise<std::optional<LoginSettings>>> slow_read_;
 };
 
 }  // namespace steno::sql

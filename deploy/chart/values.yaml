@@ -10,6 +10,8 @@ finalize: ""
 # For a new cluster. "postgres": READ COMMITTED and version 18. Choose it if your applications do not
 # retry after SQLSTATE 40001, because they can lose data at SERIALIZABLE, which "steno" gives.
 defaults: steno
+# For a new cluster: how its databases sort text, such as en_US.UTF-8 or de-DE. Empty: C.UTF-8.
+locale: ""
 
 # Secrets with the files that `steno cert` makes, or with ca.crt, tls.crt and tls.key as cert-manager
 # writes them (docs/kubernetes.md).

@@ -26,7 +26,6 @@
 #include "server/services/migration.h"
 #include "server/services/monitor_service.h"
 #include "server/services/workers.h"
-#include "sql/catalog/bootstrap.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/rows/changed_columns.h"
 #include "sql/services/row_ids.h"
@@ -619,10 +618,6 @@ bool Node::TryRead(const kv::LocalRead& read, kv::LocalValue* value) {
   front_->admission().CountForeground();
   SampleKey(seams_.monitor, read.range, read.key);
   return true;
-}
-
-std::vector<kv::Write> ClusterBootstrapWrites(const std::string& root_verifier) {
-  return sql::BootstrapWrites(root_verifier);
 }
 
 }  // namespace steno::server

@@ -261,7 +261,4 @@ class Node : public txn::NodeSender, public kv::LocalReads {
   std::set<kv::NodeId> nodes_ ABSL_GUARDED_BY(mu_);
 };
 
-// The rows and settings of a new cluster, for store::BootstrapStore.
-std::vector<kv::Write> ClusterBootstrapWrites(const std::string& root_verifier = {});
-
 }  // namespace steno::server

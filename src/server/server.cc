@@ -53,6 +53,7 @@
 #include "server/services/monitor_service.h"
 #include "server/threads.h"
 #include "server/upgrade_guards.h"
+#include "sql/catalog/bootstrap.h"
 
 namespace steno::server {
 namespace {
@@ -264,7 +265,9 @@ absl::Status Server::Impl::StartNode(const std::optional<storage::StoreIdentity>
     return RunNode(identity);
   }
   if (options_.init_if_empty) {
-    return InitLocked({.root_verifier = {}, .postgres_defaults = options_.postgres_defaults})
+    return InitLocked({.root_verifier = {},
+                       .postgres_defaults = options_.postgres_defaults,
+                       .locale = options_.locale})
         .status();
   }
   sessions_.SetWaiting();
@@ -471,7 +474,11 @@ absl::StatusOr<rpc::Identity> Server::Impl::InitLocked(const rpc::InitOptions& o
         absl::StrCat("the node is initialized already: it is node ", identity_.node.value(),
                      " of cluster ", identity_.cluster_id));
   }
-  std::vector<kv::Write> writes = ClusterBootstrapWrites(options.root_verifier);
+  sql::LocaleOptions names;
+  if (!options.locale.empty()) names.locale = options.locale;
+  const sql::SqlResult<sql::DatabaseLocale> locale = sql::ChooseLocale(names, {});
+  if (!locale.has_value()) return absl::InvalidArgumentError("--locale: " + locale.error().message);
+  std::vector<kv::Write> writes = sql::BootstrapWrites(options.root_verifier, *locale);
   if (const int64_t version = options.postgres_version; version != 0) {
     if (version < kv::kPostgresVersion.lowest || version > kv::kPostgresVersion.highest) {
       return absl::InvalidArgumentError(absl::StrCat("cannot report PostgreSQL version ", version));

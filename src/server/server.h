@@ -45,6 +45,7 @@ struct ServerOptions {
   // Makes a new cluster of this node alone where the store is empty.
   bool init_if_empty = false;
   bool postgres_defaults = false;  // of such a cluster; see rpc::InitOptions
+  std::string locale;              // likewise
   int64_t max_offset_ms = 500;
   int64_t memory_mb = 0;  // 0: the machine's, or the control group's
   int64_t cache_mb = 0;   // 0: see DivideMemory

@@ -13,6 +13,7 @@
 #include "kv/mvcc/mvcc.h"
 #include "kv/txn/commit/commit_route.h"
 #include "server/membership.h"
+#include "sql/catalog/bootstrap.h"
 #include "sql/replication/source.h"
 #include "sql/types/errors.h"
 
@@ -260,7 +261,7 @@ void SimCluster::Restart(int n) {
     return on_violation_(fmt::format("node {} cannot start: {}", n + 1, opened.ToString()));
   }
   if (n == 0 && number == 1) {
-    std::vector<kv::Write> writes = server::ClusterBootstrapWrites();
+    std::vector<kv::Write> writes = sql::BootstrapWrites();
     for (const auto& [setting, value] :
          {std::pair(&kv::kGcTtl, options_.gc_ttl_ms), std::pair(&kv::kFormat, options_.format),
           std::pair(&kv::kMergeAfter, options_.merge_after_ms),

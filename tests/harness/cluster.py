@@ -267,6 +267,8 @@ class RangeState(typing.NamedTuple):
 class Cluster:
     """Nodes that join each other. A context manager: leaving it ends all of them."""
 
+    init_flags: tuple[str, ...] = ()
+
     def __init__(self, nodes: int = 3):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="steno-cluster."))
         ports = free_ports(3 * nodes)
@@ -304,8 +306,8 @@ class Cluster:
     def init(self) -> bool:
         for node in self.nodes:
             assert node.alive(), f"{node.name} ended: {node.log_text()[-2000:]}"
-        result = subprocess.run([binary(), "init", "--insecure", f"--host={self.nodes[0].rpc}"],
-                                capture_output=True, timeout=90)
+        result = subprocess.run([binary(), "init", "--insecure", f"--host={self.nodes[0].rpc}",
+                                 *self.init_flags], capture_output=True, timeout=90)
         return result.returncode == 0
 
     def wait_serving(self, node: Node, timeout_s: float = START_TIMEOUT_S):

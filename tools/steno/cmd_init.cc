@@ -161,6 +161,7 @@ void AddInitCommand(CLI::App& app, int* exit_code) {
   AddFlag(command, "password-file", flags->password_file,
           "Read root's password from the first line of this file instead of generating one");
   AddDefaultsFlag(command, flags->defaults);
+  AddLocaleFlag(command, flags->init.locale);
   const CLI::Option* const version =
       AddFlag(
           command, "postgres-version", flags->init.postgres_version,

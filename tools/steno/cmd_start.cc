@@ -300,6 +300,7 @@ void AddStartCommands(CLI::App& app, int* exit_code) {
     // Only tests use it, and the empty group hides it from the help.
     command->add_flag("--small-thresholds", flags->server.small_thresholds)->group("");
     if (single) AddDefaultsFlag(command, flags->defaults);
+    if (single) AddLocaleFlag(command, flags->server.locale);
     command->callback([flags, exit_code] { *exit_code = Run(flags.get()); });
   }
 }

@@ -24,6 +24,12 @@ void AddDefaultsFlag(CLI::App* command, std::string& defaults) {
       ->check(CLI::IsMember({"steno", "postgres"}));
 }
 
+void AddLocaleFlag(CLI::App* command, std::string& locale) {
+  AddFlag(command, "locale", locale,
+          "Locale of a new cluster's databases, such as en_US.UTF-8 or de-DE, which decides how "
+          "text sorts; an existing one keeps its own (default: C.UTF-8)");
+}
+
 std::string EnvironmentName(const std::string& flag) {
   std::string name = "STENO_";
   for (char c : flag) {

@@ -54,6 +54,8 @@ inline CLI::Option* AddSwitch(CLI::App* command, const std::string& name, bool& 
 }
 // Adds --defaults, whose value is "steno" or "postgres".
 void AddDefaultsFlag(CLI::App* command, std::string& defaults);
+// --locale, for the commands that create a cluster.
+void AddLocaleFlag(CLI::App* command, std::string& locale);
 // Whether the option of `command` was given as a flag, and not by its environment variable.
 bool IsOnCommandLine(const CLI::App* command, const CLI::Option* option);
 // Makes the flag --insecure override the variable of --certs-dir, and the reverse.

@@ -24,6 +24,9 @@ containers:
       {{- if eq (toString .Values.defaults) "postgres" }}
       - {name: STENO_DEFAULTS, value: postgres}
       {{- end }}
+      {{- with .Values.locale }}
+      - {name: STENO_LOCALE, value: {{ quote . }}}
+      {{- end }}
       {{- if .Values.rootPasswordSecret }}
       - {name: STENO_PASSWORD_FILE, value: /etc/steno/password/password}
       {{- end }}

@@ -67,6 +67,7 @@ absl::StatusOr<InitResult> AdminClient::Init(const InitOptions& options) {
   request.set_root_verifier(options.root_verifier);
   request.set_postgres_version(options.postgres_version);
   request.set_postgres_defaults(options.postgres_defaults);
+  request.set_locale(options.locale);
   v1::InitResponse response;
   const grpc::Status status = rep_->stub->Init(&context, request, &response);
   if (!status.ok()) return Explain(status);

@@ -70,6 +70,8 @@ struct InitOptions {
   uint32_t postgres_version = 0;
   // Begin with steno.defaults = postgres. A `postgres_version` that is set goes over it.
   bool postgres_defaults = false;
+  // The locale of the first databases; empty: C.UTF-8.
+  std::string locale = {};
 };
 struct InitResult {
   Identity identity;  // without a node where it has yet to join the cluster that exists

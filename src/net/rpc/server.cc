@@ -65,7 +65,8 @@ class AdminService : public v1::Admin::CallbackService {
                     .nodes = request->nodes(),
                     .root_verifier = request->root_verifier(),
                     .postgres_version = request->postgres_version(),
-                    .postgres_defaults = request->postgres_defaults()},
+                    .postgres_defaults = request->postgres_defaults(),
+                    .locale = request->locale()},
                    [=](absl::StatusOr<InitResult> result) {
                      if (result.ok()) {
                        response->set_cluster_id(result->identity.cluster_id);

@@ -1039,7 +1039,7 @@ class ReplicationTest(unittest.TestCase):
                         "ALTER DATABASE sorted CONNECTION LIMIT 50")
         self.pg = self.pg.replace("root@", "mover@")
         report = self.migrate(1, "--check")
-        for text in ("collation en-US", "may not publish table public.t", "password of role mover",
+        for text in ("ICU_LOCALE 'en-US'", "may not publish table public.t", "password of role mover",
                      "publication feed", "connection limit"):
             self.assertIn(text, report)
 

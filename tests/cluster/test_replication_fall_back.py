@@ -156,14 +156,24 @@ class FallBackTest(MigrationTest):
                         "current_setting('TimeZone')")
         self.assertEqual(('"A b", public', "it's", "Asia/Tokyo"), session.fetchone())
 
-    def test_another_collation_needs_a_flag(self) -> None:
-        for name, locale, text in (("english", "LOCALE_PROVIDER icu ICU_LOCALE 'en-US'", "collation en-US"),
-                                   ("ascii", "LOCALE 'C'", "classes of locale C")):
-            r.rows(self.postgres.url, f"CREATE DATABASE {name} TEMPLATE template0 {locale}")
-            self.pg = f"{self.pg.rpartition('/')[0]}/{name}"
-            r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
-            self.assertRegex(self.migrate(1), f"(?s){text}.*--ignore-locale")
-            self.migrate(0, "--check", "--ignore-locale")
+    def test_the_collation_is_copied(self) -> None:
+        r.rows(self.postgres.url,
+               "CREATE DATABASE english TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'en-US'")
+        self.pg = f"{self.pg.rpartition('/')[0]}/english"
+        r.rows(self.pg, "CREATE TABLE t (w text PRIMARY KEY); INSERT INTO t VALUES ('B'), ('a')")
+        self.assertIn("will get the source's default collation", self.migrate(0, "--check"))
+        self.assertEqual([(False,)], r.rows(self.steno, "SELECT 'a' < 'B'"))
+        self.migrate(0)
+        self.migrate(0, "--cutover")
+        self.assertEqual([("a",), ("B",)], r.rows(self.steno, "SELECT w FROM t ORDER BY w"))
+
+    def test_a_collation_that_cannot_be_copied_needs_a_flag(self) -> None:
+        r.rows(self.postgres.url,
+               "CREATE DATABASE greek TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'und-u-kr-grek'")
+        self.pg = f"{self.pg.rpartition('/')[0]}/greek"
+        r.rows(self.pg, "CREATE TABLE t (id int PRIMARY KEY)")
+        self.assertRegex(self.migrate(1), "(?s)kr-grek.*--ignore-locale")
+        self.migrate(0, "--check", "--ignore-locale")
 
     def test_valid_changes_keep_the_way_back(self) -> None:
         r.rows(self.pg, """CREATE TABLE booking (id int PRIMARY KEY, r int4range, note text UNIQUE,

@@ -47,8 +47,19 @@ std::string JoinOptions(const ConnectionValues& values) {
 }  // namespace
 
 absl::Status Database::Open(const shell::ConnectionOptions& options) {
-  const std::string error = connection_.Open(options);
-  if (!error.empty()) return absl::UnavailableError(absl::StripAsciiWhitespace(error));
+  options_ = options;
+  return SetUp(connection_.Open(options));
+}
+
+absl::Status Database::SwitchTo(const std::string& database) {
+  shell::ConnectionOptions options = options_;
+  options.database = database;
+  return SetUp(connection_.Open(options));
+}
+
+absl::Status Database::SetUp(const std::string& error_of_login) {
+  if (!error_of_login.empty())
+    return absl::UnavailableError(absl::StripAsciiWhitespace(error_of_login));
   return Run(
       "SET DateStyle = ISO; SET IntervalStyle = postgres; SET TimeZone = 'UTC'; "
       "SET extra_float_digits = 3; SET bytea_output = hex; SET statement_timeout = 0; "

@@ -17,6 +17,8 @@ class Database {
  public:
   // Also makes both ends print values alike, and names with their schemas.
   absl::Status Open(const shell::ConnectionOptions& options);
+  // Replaces the session by one in another database. If the login fails, the session stays.
+  absl::Status SwitchTo(const std::string& database);
 
   // Errors: Aborted if the transaction can be retried, AlreadyExists for a duplicate object,
   // NotFound for a missing schema, table or column, PermissionDenied, DeadlineExceeded after
@@ -47,9 +49,11 @@ class Database {
   std::string password() { return PQpass(connection_.raw()); }
 
  private:
+  absl::Status SetUp(const std::string& error_of_login);
   absl::Status ErrorOfResult(const PGresult* result);
 
   shell::Connection connection_;
+  shell::ConnectionOptions options_;
 };
 
 }  // namespace steno::migrate

@@ -18,6 +18,7 @@
 #include "migrate/seal.h"
 #include "migrate/settings.h"
 #include "migrate/source_checks.h"
+#include "migrate/source_locale.h"
 #include "migrate/source_url.h"
 #include "migrate/switch_back.h"
 
@@ -194,6 +195,7 @@ class Migration {
     ASSIGN_OR_RETURN(const auto database, DescribeSourceDatabase(source_));
     for (const std::string& line : database)
       publication_.state().schema.insert(FingerprintOf(line));
+    ASSIGN_OR_RETURN(auto locale, CopyLocale(source_, target_, options_.check));
     ASSIGN_OR_RETURN(const AccessPlan access, PlanAccess(source_, target_));
     ASSIGN_OR_RETURN(auto widened, FindWidenedMemberships(source_, target_));
     ASSIGN_OR_RETURN(const SettingsPlan settings,
@@ -204,7 +206,7 @@ class Migration {
     ASSIGN_OR_RETURN(const auto of_extensions, FindTablesOfExtensions(source_));
     unsupported.insert(unsupported.end(), of_extensions.begin(), of_extensions.end());
     PrintFindings("These fail:", unsupported);
-    ASSIGN_OR_RETURN(const bool keeps_locale, LoadLocale(settings));
+    ASSIGN_OR_RETURN(const bool keeps_locale, LoadLocale(settings, std::move(locale)));
     ASSIGN_OR_RETURN(const auto identities, FindIdentityProblems(source_, target_));
     PrintFindings("These tables need another replica identity:", identities);
     ASSIGN_OR_RETURN(const auto effects, FindSideEffects(source_));
@@ -229,7 +231,8 @@ class Migration {
     }
     if (!keeps_locale && !options_.ignore_locale) {
       return absl::FailedPreconditionError(
-          "Steno lacks the source's collation or locale, so queries would have other results. To "
+          "the target lacks the source's collation or locale, so queries would have other results. "
+          "To "
           "accept that, pass --ignore-locale");
     }
     return PublishAndSubscribe();
@@ -243,11 +246,10 @@ class Migration {
   }
 
   // Prints where Steno would sort or format otherwise than the source. Returns true if nowhere.
-  absl::StatusOr<bool> LoadLocale(const SettingsPlan& settings) {
-    ASSIGN_OR_RETURN(auto differences, FindOtherCollation(source_));
+  absl::StatusOr<bool> LoadLocale(const SettingsPlan& settings, std::vector<Finding> differences) {
     ASSIGN_OR_RETURN(const auto failed, LoadSchema(target_, settings.locale_statements));
     differences.insert(differences.end(), failed.begin(), failed.end());
-    PrintFindings("Steno lacks these parts of the source's locale:", differences);
+    PrintFindings("These parts of the source's locale cannot be copied:", differences);
     return differences.empty();
   }
 

@@ -160,22 +160,6 @@ absl::StatusOr<SettingsPlan> PlanSessionSettings(Database& source, const std::st
   return SettingsPlanner(&source, &target).Run(url);
 }
 
-absl::StatusOr<std::vector<Finding>> FindOtherCollation(Database& source) {
-  // The columns for other locale providers depend on the version.
-  return SelectFindings(source, R"(
-      WITH d AS (SELECT coalesce(other, datcollate::text) AS sorts,
-                        coalesce(other, datctype::text) AS classifies
-                   FROM (SELECT *, coalesce(to_jsonb(d) ->> 'daticulocale',
-                                            to_jsonb(d) ->> 'datlocale') AS other
-                           FROM pg_database d WHERE datname = current_database()) locales)
-      SELECT 'the default collation ' || sorts,
-             'Steno sorts and compares text by code point. Use COLLATE where the order matters'
-        FROM d WHERE sorts !~* '^(C|POSIX|C\.UTF-?8|PG_UNICODE_FAST)$'
-      UNION ALL SELECT 'the character classes of locale ' || classifies,
-             'In Steno, upper(), lower(), ILIKE and patterns follow Unicode. Use COLLATE to differ'
-        FROM d WHERE classifies ~ '^(C$|POSIX$|tr_|az_)')");
-}
-
 absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url) {
   ASSIGN_OR_RETURN(Rows rows, ReadSessionSettings(source, url));
   std::erase_if(

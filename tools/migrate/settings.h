@@ -1,4 +1,4 @@
-// The settings with which the source's sessions begin, and its locale.
+// The settings with which the source's sessions begin.
 #pragma once
 
 #include <string>
@@ -22,8 +22,6 @@ struct SettingsPlan {
 // REQUIRES: the source's roles have not been created in the target.
 absl::StatusOr<SettingsPlan> PlanSessionSettings(Database& source, const std::string& url,
                                                  Database& target);
-// Returns where the source's default collation sorts or changes case otherwise than Steno's.
-absl::StatusOr<std::vector<Finding>> FindOtherCollation(Database& source);
 // Returns the names and values of the settings that affect the results of the source's clients.
 absl::StatusOr<Rows> ReadClientSettings(Database& source, const std::string& url);
 

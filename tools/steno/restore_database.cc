@@ -27,6 +27,7 @@
 #include "kv/api/versions.h"
 #include "migrate/access.h"
 #include "migrate/publication.h"
+#include "migrate/source_locale.h"
 #include "net/rpc/rpc.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/catalog/objects/cron_objects.h"
@@ -309,8 +310,8 @@ absl::StatusOr<std::string> PlanTablespaces(migrate::Database& from, migrate::Da
 // Only superusers may connect while the schema is created, because each function belongs to root
 // until the script's next statement, even with SECURITY DEFINER.
 absl::Status CreateClosedDatabase(migrate::Database& cluster, const std::string& name,
-                                  const std::string& tablespace_clause) {
-  const std::string create = "CREATE DATABASE " + name + " TEMPLATE template0" + tablespace_clause;
+                                  const std::string& clauses) {
+  const std::string create = "CREATE DATABASE " + name + " TEMPLATE template0 " + clauses;
   RETURN_IF_ERROR(cluster.Run(create + " ALLOW_CONNECTIONS false"));
   RETURN_IF_ERROR(cluster.Run("REVOKE ALL ON DATABASE " + name + " FROM PUBLIC"));
   return cluster.Run("ALTER DATABASE " + name + " ALLOW_CONNECTIONS true");
@@ -496,7 +497,8 @@ absl::StatusOr<std::vector<std::string>> RestoreDatabase(
   RETURN_IF_ERROR(DropIncompleteCopies(cluster, prefix));
   // A run whose copy was dropped may still be running, and must not fill or rename this one.
   const std::string temporary = fmt::format("{}_{:016x}", prefix, Rng::FromEntropy().Next());
-  RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary, tablespace));
+  ASSIGN_OR_RETURN(const std::string locale, migrate::LocaleClauseOf(restored));
+  RETURN_IF_ERROR(CreateClosedDatabase(cluster, temporary, locale + tablespace));
   auto access = PlanAccessToCopy(restored, request.target, temporary);
   absl::Status status = access.status();
   if (status.ok()) status = ExcludeOwner(cluster, temporary, &*access);

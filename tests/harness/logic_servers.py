@@ -27,9 +27,10 @@ lc_messages = 'C'
 class StenoServer:
     name = "steno"
 
-    def __init__(self, nodes: int = 1, flags: tuple[str, ...] = ()):
+    def __init__(self, nodes: int = 1, flags: tuple[str, ...] = (), locale: str | None = None):
         self._flags = flags
         self._cluster = c.Cluster(nodes=nodes)
+        self._cluster.init_flags = (f"--locale={locale}",) if locale else ()
         self._gateway = self._cluster.nodes[0]
 
     def __enter__(self):
@@ -70,8 +71,8 @@ class StenoServer:
 class RemoteStenoServer(StenoServer):
     """Three nodes. `port` is that of a node that must send its requests to another."""
 
-    def __init__(self, flags: tuple[str, ...] = ()) -> None:
-        super().__init__(nodes=3, flags=flags)
+    def __init__(self, flags: tuple[str, ...] = (), locale: str | None = None) -> None:
+        super().__init__(nodes=3, flags=flags, locale=locale)
 
     def __enter__(self) -> "RemoteStenoServer":
         super().__enter__()
@@ -99,10 +100,11 @@ class RunningServer:
 class PostgresServer:
     name = "postgres"
 
-    def __init__(self, settings: str = "", programs: pathlib.Path = PG_BIN):
+    def __init__(self, settings: str = "", programs: pathlib.Path = PG_BIN, locale: str | None = None):
         """`settings` are further lines of postgresql.conf; `programs` is the directory of initdb."""
         self._programs = programs
         self._settings = settings
+        self._locale_flags = ("--locale-provider=icu", f"--icu-locale={locale}") if locale else ()
         self.port, = c.free_ports(1)
         self._directory = pathlib.Path(tempfile.mkdtemp(prefix="steno-oracle."))
 
@@ -110,7 +112,7 @@ class PostgresServer:
         if os.getuid() == 0:
             shutil.chown(self._directory, "postgres", "postgres")
         self._run("initdb", "-D", self._data, "-A", "trust", "-U", "root", "--no-sync",
-                  "--locale=C.UTF-8", "-E", "UTF8")
+                  "--locale=C.UTF-8", "-E", "UTF8", *self._locale_flags)
         with open(self._data / "postgresql.conf", "a") as file:
             file.write(PG_CONFIGURATION.format(port=self.port, directory=self._directory) + self._settings)
             # Newer minor releases load only the listed plugins, and older ones refuse the setting.

@@ -23,6 +23,9 @@ class LogicTest(unittest.TestCase):
     def test_extended_protocol(self):
         self.run_files("--extended")
 
+    def test_sample_with_the_collation_of_a_language(self):
+        self.run_files("--locale=en-US", "--one-in=20")
+
 
 class FormatTest(unittest.TestCase):
     TEXT = """# About the file.

@@ -116,7 +116,7 @@ class NarrowPlansTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         postgres = cls.enterClassContext(logic_servers.PostgresServer())
-        steno = cls.enterClassContext(logic_servers.StenoServer())
+        steno = cls.steno = cls.enterClassContext(logic_servers.StenoServer())
         cls.oracle, cls.ours, cls.plain = (wire.Connection(server.port, "root", "defaultdb")
                                            for server in (postgres, steno, steno))
         for connection in (cls.oracle, cls.ours, cls.plain):
@@ -201,6 +201,43 @@ class NarrowPlansTest(unittest.TestCase):
                 self.run_all("COMMIT")
                 self.assertIn("rows=2345 ", str(answer(self.ours, "EXPLAIN TABLE fresh")))
                 self.run_all("DROP TABLE fresh")
+
+    def estimate(self, connection, table):
+        explained = answer(connection, f"EXPLAIN (FORMAT JSON) TABLE {table}")[0][0]
+        return json.loads(explained)[0]["Plan"]["Plan Rows"]
+
+    def test_rollback_discards_what_analyze_has_found(self):
+        for kind in ("", "TEMP"):
+            with self.subTest(kind):
+                grow = ("INSERT INTO undone SELECT generate_series(1, 200)", "ANALYZE undone")
+                self.run_all(f"CREATE {kind} TABLE undone (n int)", *grow, "BEGIN", "SAVEPOINT s", *grow)
+                self.assertEqual(400, self.estimate(self.ours, "undone"))
+                if not kind:
+                    self.assertEqual(200, self.estimate(self.plain, "undone"))
+                self.run_all("ROLLBACK TO s", "COMMIT", "BEGIN", *grow, "ROLLBACK")
+                self.assertEqual(200, self.estimate(self.ours, "undone"))
+                self.run_all("DROP TABLE undone")
+
+    def test_analyze_conflicts_with_nobody(self):
+        self.run_all("CREATE TABLE busy (n int PRIMARY KEY)")
+        for i, level in enumerate(("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")):
+            with self.subTest(level):
+                self.run_all(f"BEGIN ISOLATION LEVEL {level}", f"INSERT INTO busy VALUES ({i})",
+                             "ANALYZE busy")
+                other = self.plain.simple(f"INSERT INTO busy VALUES (10 + {i}); ANALYZE busy")
+                self.assertIsNone(other.error)
+                self.run_all("ANALYZE busy", "COMMIT")
+
+    def test_logged_plans_hide_values(self):
+        sql = "SELECT id AS hushed FROM sale WHERE ($1::int IS NULL OR shop = $1 + 1) AND code <> $2 LIMIT $3"
+        self.run_all("SET log_min_duration_statement = 0")
+        self.addCleanup(self.run_all, "RESET log_min_duration_statement")
+        self.assertIsNone(self.ours.extended(sql, parameters=("7654320", "sesame", "17")).error)
+        logged = self.steno.log_text().rpartition("hushed")[2]
+        sampled = str(answer(self.ours, "SELECT plan FROM steno.plans WHERE query LIKE '%hushed%'"))
+        for text in (logged, sampled):
+            self.assertIn("(shop = ?)", text)
+            self.assertNotRegex(text, "765432|sesame|rows=17 ")
 
     def test_functions_plan_for_each_value(self):
         sql = """CREATE FUNCTION matches(VARIADIC patterns text[]) RETURNS SETOF bigint LANGUAGE plpgsql AS $$

@@ -105,7 +105,11 @@ std::string SqlStreamWorkload::NextStatement(Rng* rng) {
   const int64_t value = ++last_value_;
   const uint64_t kind = rng->Below(40);
   if (kind == 0) return "TRUNCATE streamed";
-  if (kind == 1) return "ALTER TABLE streamed ADD IF NOT EXISTS more int DEFAULT 7";
+  if (kind == 1) {
+    // A volatile default rewrites the table.
+    return fmt::format("ALTER TABLE streamed ADD IF NOT EXISTS more int DEFAULT 7{}",
+                       value % 2 == 0 ? "" : " + floor(random())");
+  }
   if (kind == 2) return "ALTER TABLE streamed DROP IF EXISTS more";
   if (kind < 5) return "ROLLBACK TO first";
   if (kind < 10) return fmt::format("DELETE FROM streamed WHERE id = {}", id);

@@ -28,7 +28,7 @@ if(TARGET steno)
               cron cron_postgres cron_privileges expiry
               damage disk_hang flag_precedence function_schema
               garbage_collection history icu_versions ids init login_rules login_tokens logs overload
-              lost_node new_tables node_down pattern_upgrade pgbench_kill placement_faults
+              lost_node missing_values new_tables node_down pattern_upgrade pgbench_kill placement_faults
               privileges ranges ready
               replication replication_fall_back replication_retention replication_streams
               replication_roles row_versions run_as_owner safe_defaults

@@ -88,7 +88,8 @@ class Generator:
         rng = self.rng
         table = rng.choice(["parent", "child", "keyless", "outbox", "parts", "made"])
         return rng.choice([
-            f"ALTER TABLE {table} ADD more int DEFAULT {rng.randrange(9)}",
+            f"ALTER TABLE {table} ADD more int DEFAULT "
+            + rng.choice(["1", "2", "3 + floor(random())"]),  # the last rewrites the table
             f"ALTER TABLE {table} DROP more",
             f"ALTER TABLE {table} ALTER more TYPE {rng.choice(['bigint', 'text', 'float8'])}",
             f"ALTER TABLE child REPLICA IDENTITY {rng.choice(['FULL', 'DEFAULT'])}",

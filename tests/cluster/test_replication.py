@@ -227,7 +227,7 @@ class ReplicationTest(unittest.TestCase):
         for change in [
                 "INSERT INTO t VALUES (1, 1), (2, 2)",
                 "CREATE INDEX ON t (v)",
-                "UPDATE t SET v = 3 WHERE id = 1; ALTER TABLE t ADD w int DEFAULT 7;"
+                "UPDATE t SET v = 3 WHERE id = 1; ALTER TABLE t ADD w int DEFAULT 7 + floor(random());"
                 "INSERT INTO t VALUES (3, 3, 3); UPDATE t SET w = 8 WHERE id = 2",
                 "INSERT INTO t VALUES (4, 4, 4)"]:
             r.rows(self.steno, change)

@@ -138,6 +138,8 @@ class SnapshotCatalog final : public SystemCatalog {
     return lookup_.PlaceOfExtension(extension);
   }
 
+  bool IsHidden(const BuiltInCall& call) const override { return lookup_.IsHidden(call); }
+
   bool IsTypeVisible(uint32_t type_oid) const override {
     if (IsExtensionType(TypeId{type_oid}))
       return PlaceOfExtension(ExtensionOfType(TypeId{type_oid})).visible;

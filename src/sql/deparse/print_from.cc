@@ -107,8 +107,12 @@ void QueryPrinter::Call(const ast::Expr& call) {
   }
   const auto& function = ast::As<ast::FunctionCall>(call);
   const bool arrays = function.name.back() == "unnest";
-  if (const auto all = FindFunctions(function.name.back()); !all.empty() && all[0]->of_extension)
-    out_ += PrefixOf(*all[0]);
+  ExprList args;
+  for (const ast::FunctionCall::Argument& arg : function.args) args.push_back(BoundOf(*arg.value));
+  // Only the bare name takes several arrays.
+  if (const auto all = FindFunctions(function.name.back());
+      !all.empty() && (!arrays || args.size() == 1))
+    out_ += PrefixOf(*all[0], args);
   Add(arrays ? "UNNEST" : QuoteIdentifier(function.name.back()), "(");
   for (size_t i = 0; i < function.args.size(); ++i) {
     if (i > 0) out_ += ", ";

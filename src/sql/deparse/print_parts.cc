@@ -40,9 +40,10 @@ ExprPrinter::PartKind QueryPrinter::KindOfPart(const Expr& part) const {
 
 // Stored queries name those that users made by their ids.
 std::string QueryPrinter::NameOfCollation(const ast::Names& name) const {
-  if (name[0] != kByIdSchema) return QuoteIdentifier(name.back());
   const SqlResult<FoundCollation> found = FindCollation(name, /*view=*/nullptr);
-  return found.has_value() ? Named(CollationMarker(found->oid, found->rules)) : "";
+  const std::string written = QuoteIdentifier(name.back());
+  if (!found.has_value()) return written;
+  return names_.NameOf(TypeId::kRegCollation, found->oid).value_or(written);
 }
 
 void QueryPrinter::PrintPart(const Expr& e) {
@@ -93,7 +94,7 @@ void QueryPrinter::CallAsWritten(const Part& part, const ExprList& args) {
   if (IsRoutineCall(*part.bound)) {
     out_ += Named(part.bound->name);
   } else {
-    if (name == "populate_record") out_ += ExtensionPrefix("hstore", names_);
+    out_ += PrefixOf({.name = name, .extension = name == "populate_record" ? "hstore" : ""}, args);
     out_ += name == "merge_action" ? "MERGE_ACTION" : name;
   }
   out_ += '(';
@@ -166,7 +167,8 @@ void QueryPrinter::Subquery(const Part& part) {
     const std::string_view extension = test.function != nullptr
                                            ? ExtensionOfFunction(*test.function)
                                            : ExtensionOfType(test.args[0]->type.id);
-    const std::string op = NameOfOperator(e.type == Type::kIn ? "=" : e.op.name, extension);
+    const std::string op = NameOfOperator(e.type == Type::kIn ? "=" : e.op.name, extension,
+                                          {test.args[0], test.args[0]});
     if (e.type != Type::kAll && op == "=") {
       out_ += " IN ";
     } else {
@@ -200,12 +202,14 @@ void QueryPrinter::Aggregate(const Part& part, const ast::FunctionCall& call) {
   const auto own = log_.aggregates.find(&call);
   const bool json = bound.aggregate != nullptr && IsJsonAggregate(bound.aggregate);
   const bool pairs = bound.aggregate == JsonAggregate(/*object=*/true);
-  // Where PostgreSQL has them, so that it can restore a dump.
-  if (own == log_.aggregates.end() && bound.aggregate != nullptr) {
-    if (IsVectorType(bound.aggregate->result))
-      Add(QuoteIdentifier(names_.PlaceOfExtension("vector").schema), ".");
-    if (bound.aggregate->result == kCitextType && HasCitextOverload(bound.aggregate->name))
-      Add(ExtensionPrefix("citext", names_));
+  // Extensions have theirs where PostgreSQL does, so that it can restore a dump.
+  const TypeId result = bound.aggregate == nullptr ? TypeId::kInvalid : bound.aggregate->result;
+  if (own == log_.aggregates.end() && IsVectorType(result)) {
+    Add(QuoteIdentifier(names_.PlaceOfExtension("vector").schema), ".");
+  } else if (own == log_.aggregates.end() && !json) {
+    const bool of_citext = result == kCitextType && HasCitextOverload(call.name.back());
+    out_ += PrefixOf({.name = call.name.back(), .extension = of_citext ? "citext" : ""}, bound.args,
+                     bound.aggregate == nullptr ? std::vector<TypeId>() : bound.aggregate->params);
   }
   Add(json                           ? std::string(bound.aggregate->name)
       : own != log_.aggregates.end() ? Named(own->second)

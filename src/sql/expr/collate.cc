@@ -207,6 +207,41 @@ SqlStatus CheckDecided(const Expr& key) {
   return error;
 }
 
+namespace {
+
+bool ShowsAddedDefault(const ExprPtr& e) {
+  if (!IsCollatable(e->type.id) || FindCollate(*e) != nullptr) return false;
+  if (IsCollate(*e)) return e->index == static_cast<int>(kDefaultCollationOid);
+  return std::ranges::any_of(e->args, ShowsAddedDefault);
+}
+
+// Without the cast that gives the operands of a call the same rules.
+const Expr& WithOwnRules(const Expr& e) {
+  const bool aligns =
+      e.kind == ExprKind::kCast && e.implicit && e.cast.fn == nullptr && !IsCollate(e);
+  return aligns ? WithOwnRules(*e.args[0]) : e;
+}
+
+}  // namespace
+
+ExprPtr WithCollationKept(const Expr& e) {
+  if (e.args.size() < 2 || std::ranges::none_of(e.args, ShowsAddedDefault)) return nullptr;
+  for (const ExprPtr& other : e.args) {
+    const Expr& own = WithOwnRules(*other);
+    const ExprCollation collation = CollationOfExpr(own);
+    const bool decides =
+        IsCollated(own.type.id) || collation.strength == ExprCollation::Strength::kExplicit;
+    if (!decides || collation.oid == 0 || ShowsAddedDefault(other)) continue;
+    auto out = std::make_shared<Expr>(e);
+    for (ExprPtr& arg : out->args) {
+      if (ShowsAddedDefault(arg))
+        arg = MakeCollate(arg, collation.oid, CollationOf(own.type.id), arg->position);
+    }
+    return out;
+  }
+  return nullptr;
+}
+
 SqlError OpenCollation(std::string_view what) {
   return errors::Make(sqlstate::kIndeterminateCollation,
                       "could not determine which collation to use for " + std::string(what))

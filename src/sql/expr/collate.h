@@ -51,6 +51,11 @@ ExprPtr OrderedBy(ExprPtr e);
 // =, <>, <, <=, > and >= of texts under the same rules; null: it is none of these.
 const FunctionDef* FindCollatedOperator(std::string_view name);
 
+// A definition from before release 0.6 is printed with a COLLATE "default" where it ignores the "C"
+// of a column. Read again, that would also override the collations of the operands beside it.
+// Returns `e` with their collation written over each such argument, or null if none needs that.
+ExprPtr WithCollationKept(const Expr& e);
+
 // 42P22: what compares texts cannot tell by which rules.
 SqlError OpenCollation(std::string_view what);
 

@@ -43,6 +43,7 @@ std::string TypeInExpression(TypeId type) {
 
 namespace {
 
+constexpr char kCatalogPrefix[] = "pg_catalog.";
 constexpr int kPartIndent = 4;
 constexpr int kDeepest = 40;  // deeper levels begin at the margin again
 
@@ -141,15 +142,36 @@ std::string ExprPrinter::Named(std::string_view token) const {
 
 std::string ExprPrinter::NameOfType(Type type) const {
   if (SessionNames() == nullptr) return TypeInExpression(type);
-  return ExtensionPrefix(ExtensionOfType(type.id), *SessionNames()) + Named(TypeInExpression(type));
+  const std::string name = Named(TypeInExpression(type));
+  if (IsOwnType(type.id)) return name;
+  const auto oid = static_cast<uint32_t>(Uncollated(type.id));
+  const bool is_hidden =
+      SessionNames()->NameOf(TypeId::kRegType, oid).value_or("").starts_with(kCatalogPrefix);
+  if (is_hidden) return kCatalogPrefix + name;
+  return ExtensionPrefix(ExtensionOfType(type.id), *SessionNames()) + name;
 }
 
-std::string ExprPrinter::PrefixOf(const FunctionDef& function) const {
+std::string ExprPrinter::PrefixOf(const FunctionDef& function, const ExprList& args) const {
   if (SessionNames() == nullptr) return "";
   // The bare name of a function of citext means that of text to PostgreSQL.
   const std::string_view extension = ExtensionOfFunction(function);
-  if (!function.of_extension && extension != "citext") return "";
-  return ExtensionPrefix(extension, *SessionNames());
+  const bool is_member = function.of_extension || extension == "citext";
+  return PrefixOf({.name = function.name, .extension = is_member ? extension : ""}, args,
+                  function.params);
+}
+
+std::string ExprPrinter::PrefixOf(BuiltInCall call, const ExprList& args,
+                                  std::span<const TypeId> params) const {
+  if (SessionNames() == nullptr) return "";
+  const RegNames& names = *SessionNames();
+  for (const ExprPtr& arg : args) call.arguments.push_back(Uncollated(arg->type.id));
+  call.is_exact = std::ranges::equal(call.arguments, params) &&
+                  std::ranges::none_of(args, [](const ExprPtr& arg) { return arg->domain != 0; });
+  std::string prefix = ExtensionPrefix(call.extension, names);
+  if (!prefix.empty() || !names.IsHidden(call)) return prefix;
+  if (call.extension.empty()) return kCatalogPrefix;
+  const ExtensionPlace place = names.PlaceOfExtension(call.extension);
+  return place.created ? QuoteIdentifier(place.schema) + "." : kCatalogPrefix;
 }
 
 void ExprPrinter::Parameter(const Expr& e) {
@@ -260,6 +282,7 @@ void ExprPrinter::Call(std::string_view name, const Expr& e) {
 void ExprPrinter::Print(const Expr& e, bool implicit) {
   if (IsPart(e)) return PrintPart(e);
   if (OnlyChangesRules(e)) return Print(*e.args[0], implicit);
+  if (const ExprPtr kept = WithCollationKept(e)) return Print(*kept, implicit);
   switch (e.kind) {
     case ExprKind::kConstant:
       return Constant(e, true);
@@ -358,16 +381,22 @@ void ExprPrinter::Constant(const Expr& e, bool typed) {
   Add(Named(Quoted(text) + type));
 }
 
-std::string ExprPrinter::NameOfOperator(std::string_view name, std::string_view extension) const {
-  if (extension.empty() || style_.folded) return std::string(name);
-  const std::string prefix =
-      SessionNames() == nullptr ? "public." : ExtensionPrefix(extension, *SessionNames());
+std::string ExprPrinter::NameOfOperator(std::string_view name, std::string_view extension,
+                                        const ExprList& operands,
+                                        std::span<const TypeId> params) const {
+  std::string prefix =
+      PrefixOf({.name = name, .extension = extension, .is_operator = true}, operands, params);
+  if (SessionNames() == nullptr && !extension.empty() && !style_.folded) prefix = "public.";
   return prefix.empty() ? std::string(name) : fmt::format("OPERATOR({}{})", prefix, name);
 }
 
 std::string ExprPrinter::NameOfOperator(const Expr& e) const {
   if (e.name.starts_with(kOperatorCall)) return Named(e.name);
-  return NameOfOperator(e.function->name, ExtensionOfFunction(*e.function));
+  ExprList operands = e.args;
+  operands.resize(e.function->params.size());
+  if (e.kind == ExprKind::kArrayOp) operands[1] = MakeNull(Type{ElementOf(e.args[1]->type.id)});
+  return NameOfOperator(e.function->name, ExtensionOfFunction(*e.function), operands,
+                        e.function->params);
 }
 
 void ExprPrinter::Operator(const Expr& e) {
@@ -409,12 +438,12 @@ void ExprPrinter::Function(const Expr& e) {
   }
   if (TakesVariadicArray(*e.function)) {
     Expr call = e;
-    call.name = PrefixOf(*e.function) + std::string(e.function->name);
+    call.name = PrefixOf(*e.function, e.args) + std::string(e.function->name);
     call.routine.is_variadic = true;
     return Routine(call);
   }
   if (e.flag && SqlSyntax(e)) return;
-  Call(PrefixOf(*e.function) + QuoteIdentifier(e.function->name), e);
+  Call(PrefixOf(*e.function, e.args) + QuoteIdentifier(e.function->name), e);
 }
 
 // A call as the SQL standard writes it; false for functions that it does not know.
@@ -477,7 +506,8 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
     return Add(Named(Quoted(arg.value.as_string()) + "::" + NameOfType(e.type)));
   if (e.implicit && !implicit) return PrintIn(e, arg, false);
   if (e.flag) return Add(UpperCase(arg.function->name), fmt::format("({})", e.type.typmod));
-  if (!e.name.empty()) return Call(Named(e.name), e);
+  if (!e.name.empty())
+    return Call(PrefixOf({.name = e.name, .extension = ""}, e.args) + Named(e.name), e);
   if (IsConstant(arg) && arg.type.id == e.type.id) {
     Constant(arg, false);
   } else {
@@ -559,7 +589,8 @@ void ExprPrinter::InList(const Expr& e) {
   Open();
   PrintIn(e, *e.args[0], true);
   const TypeId element = e.args[1]->type.id;
-  Add(" ", NameOfOperator(e.negated ? "<>" : "=", ExtensionOfType(element)));
+  Add(" ",
+      NameOfOperator(e.negated ? "<>" : "=", ExtensionOfType(element), {e.args[0], e.args[1]}));
   Add(e.negated ? " ALL (" : " ANY (");
   const TypeId array = ArrayOf(element);
   std::vector<Datum> values;
@@ -630,7 +661,15 @@ void ExprPrinter::Fields(const ExprList& args, size_t first, size_t step) {
 void ExprPrinter::CompareRows(const Expr& e) {
   out_ += '(';
   Fields(e.args, 0, 2);
-  Add(" ", e.function->name, " ");
+  // SQL has one name for the operators of all fields, so it can have a schema only if all do.
+  const std::string_view extension = ExtensionOfType(e.args[0]->type.id);
+  const bool is_uniform = std::ranges::all_of(
+      e.args, [&](const ExprPtr& field) { return ExtensionOfType(field->type.id) == extension; });
+  const bool qualifies = is_uniform && SessionNames() != nullptr;
+  Add(" ",
+      qualifies ? NameOfOperator(e.function->name, extension, {e.args[0], e.args[1]})
+                : std::string(e.function->name),
+      " ");
   Fields(e.args, 1, 2);
   out_ += ')';
 }

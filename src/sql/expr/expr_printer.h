@@ -8,6 +8,7 @@
 // that begins with kWrittenPart; who has put them there writes them. Thread-compatible.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -66,10 +67,14 @@ class ExprPrinter {
   // Returns one name or literal with the session's name in place of its marker, if it has one.
   std::string Named(std::string_view token) const;
   std::string NameOfType(Type type) const;
-  // The schema of an extension's function, if the session needs it.
-  std::string PrefixOf(const FunctionDef& function) const;
+  // "schema." if the session needs it to find a built-in function, else "".
+  std::string PrefixOf(const FunctionDef& function, const ExprList& args) const;
+  // The same by its name. `params` is empty if they are not known.
+  std::string PrefixOf(BuiltInCall call, const ExprList& args,
+                       std::span<const TypeId> params = {}) const;
   // `extension` is empty for an operator of pg_catalog.
-  std::string NameOfOperator(std::string_view name, std::string_view extension) const;
+  std::string NameOfOperator(std::string_view name, std::string_view extension,
+                             const ExprList& operands, std::span<const TypeId> params = {}) const;
   std::string NameOfOperator(const Expr& e) const;
 
   Shape ShapeOf(const Expr& e) const;

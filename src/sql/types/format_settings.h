@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sql/types/datetime/time_zone.h"
 #include "sql/types/own_types.h"
@@ -23,6 +24,15 @@ struct ExtensionPlace {
   bool created = false;
 };
 
+// A call of a built-in function or operator that is about to be printed.
+struct BuiltInCall {
+  std::string_view name;
+  std::string_view extension;  // empty for pg_catalog
+  std::vector<TypeId> arguments;
+  bool is_operator = false;
+  bool is_exact = false;  // the arguments have no domains, and the types of the parameters
+};
+
 // How regclass and its kin become names and back; the catalog implements it.
 class RegNames : public OwnTypes {
  public:
@@ -30,6 +40,8 @@ class RegNames : public OwnTypes {
   virtual std::optional<std::string> NameOf(TypeId reg_type, uint32_t oid) const = 0;
   virtual SqlResult<uint32_t> OidOf(TypeId reg_type, std::string_view name) const = 0;
   virtual ExtensionPlace PlaceOfExtension(std::string_view /*extension*/) const { return {}; }
+  // Whether the bare name may lead to a user's function or operator instead.
+  virtual bool IsHidden(const BuiltInCall& /*call*/) const { return false; }
 };
 
 // The setting IntervalStyle.

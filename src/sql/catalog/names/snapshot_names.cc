@@ -22,6 +22,7 @@
 #include "sql/expr/function.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
+#include "sql/types/coercion.h"
 #include "sql/types/errors.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/missing_types.h"
@@ -69,6 +70,37 @@ bool HasInputs(const FunctionDef& function, std::vector<TypeId> inputs) {
   if (!function.variadic || inputs.empty()) return false;
   inputs.back() = ElementOf(inputs.back());
   return function.params == inputs;
+}
+
+// Returns the types that the routine wants for `count` arguments; nullopt if it cannot.
+std::optional<std::vector<TypeId>> TypesWantedBy(const Routine& routine, size_t count) {
+  std::vector<TypeId> types;
+  for (const Routine::Parameter& parameter : routine.parameters) {
+    if (parameter.mode == 'o' || parameter.mode == 't') continue;
+    const TypeId type = parameter.type.id;
+    if (types.size() == count) {
+      if (parameter.default_expr.empty()) return std::nullopt;
+    } else if (parameter.mode == 'v') {
+      types.resize(count, IsPolymorphic(type) ? TypeId::kAny : ElementOf(type));
+    } else {
+      types.push_back(type);
+    }
+  }
+  return types.size() == count ? std::optional(types) : std::nullopt;
+}
+
+// The same for all functions or operators of one name in one schema.
+std::vector<std::vector<TypeId>> OverloadsFor(const Relation& all, size_t count) {
+  std::vector<std::vector<TypeId>> overloads;
+  if (const RoutinePtr routines = AsRoutine(all)) {
+    for (const Routine& routine : routines->routines) {
+      if (auto types = TypesWantedBy(routine, count)) overloads.push_back(*std::move(types));
+    }
+    return overloads;
+  }
+  for (const CatalogDefinition& one : AsDefinition(all)->definitions)
+    overloads.push_back(BaseTypes(one.As<OperatorDefinition>().operands));
+  return overloads;
 }
 
 // Calls `visit` with each aggregate, window function and function that is only in the catalog.
@@ -189,6 +221,29 @@ ExtensionPlace SnapshotNames::PlaceOfExtension(std::string_view extension) const
       return {.schema = "pg_catalog", .visible = false, .created = false};
   }
   return place;
+}
+
+bool SnapshotNames::IsHidden(const BuiltInCall& call) const {
+  const std::vector<SchemaEntry> reached =
+      *Candidates("", call.is_operator ? DefinitionKey(DefinitionClass::kOperator, call.name)
+                                       : RoutineKey(call.name));
+  if (reached.empty()) return false;
+  const std::optional<size_t> rank =
+      call.extension.empty() ? CatalogRank("")
+                             : *Source(this).resolver().ExtensionRank("", call.extension);
+  const auto may_take = [](TypeId given, TypeId wanted) {
+    return wanted == TypeId::kAny || CanCoerce(given, wanted, CastContext::kImplicit);
+  };
+  for (const SchemaEntry& all : reached) {
+    for (const std::vector<TypeId>& types : OverloadsFor(*all.object, call.arguments.size())) {
+      // Only the same signature in an earlier schema wins against an exact match.
+      const bool hides = call.is_exact
+                             ? types == call.arguments && all.rank < rank.value_or(SIZE_MAX)
+                             : std::ranges::equal(call.arguments, types, may_take);
+      if (hides) return true;
+    }
+  }
+  return false;
 }
 
 SqlResult<uint32_t> SnapshotNames::RelationOid(std::string_view text) const {

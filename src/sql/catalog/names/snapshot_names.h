@@ -40,6 +40,8 @@ class SnapshotNames {
 
   // How to print the members of a built-in extension, so that the names lead back to them.
   ExtensionPlace PlaceOfExtension(std::string_view extension) const;
+  // As RegNames has it.
+  bool IsHidden(const BuiltInCall& call) const;
 
   // These parse `text`, and fail with 42P01, 42704, 42883 or 42501.
   SqlResult<uint32_t> RelationOid(std::string_view text) const;

@@ -413,8 +413,9 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   const RelationFacts* relation_facts() const override {
+    const DefinitionTexts& current = texts();
     if (facts_ == nullptr)
-      facts_ = MakeRelationFacts(&snapshot_, index_.get(), make_texts_, &texts());
+      facts_ = MakeRelationFacts(&snapshot_, index_.get(), make_texts_, &current);
     return facts_.get();
   }
 
@@ -447,10 +448,12 @@ class SnapshotCatalog final : public SystemCatalog {
   }
 
   const DefinitionTexts& texts() const {
-    if (texts_.has_value()) return *texts_;
-    const bool always_qualifies = session_.setting("server_version").value_or("15") < "16";
-    texts_.emplace(&snapshot_, this, make_texts_, always_qualifies);
-    if (make_texts_ != nullptr) texts_->Share(database_id_, lookup_.UsableSchemas(true));
+    if (!texts_.has_value()) {
+      const bool always_qualifies = session_.setting("server_version").value_or("15") < "16";
+      texts_.emplace(&snapshot_, this, make_texts_, always_qualifies);
+    }
+    // A function can change the role or the search path within a statement.
+    if (make_texts_ != nullptr) texts_->Share(database_id_, lookup_.Viewpoint());
     return *texts_;
   }
 

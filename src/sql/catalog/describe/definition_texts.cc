@@ -156,9 +156,10 @@ std::string NodeTreeOf(DescriptorId owner, const std::vector<const StoredSql*>& 
   return tree + "}";
 }
 
-void DefinitionTexts::Share(DescriptorId database, const std::vector<std::string>& schemas) {
-  std::string key = always_qualifies_ ? "qualified texts" : "texts";
-  for (const std::string& schema : schemas) key += " " + QuoteIdentifier(schema);
+void DefinitionTexts::Share(DescriptorId database, const std::string& viewpoint) {
+  if (shared_ != nullptr && viewpoint == viewpoint_) return;
+  viewpoint_ = viewpoint;
+  std::string key = (always_qualifies_ ? "qualified texts" : "texts") + viewpoint;
   shared_ = Memoized<PrintedTexts>(snapshot_, database, std::move(key), [&] {
     constexpr int64_t kBaseBytes = 64 << 10;
     constexpr int64_t kBytesPerObject = 512;

@@ -26,9 +26,9 @@ class DefinitionTexts {
         make_printer_(printer),
         always_qualifies_(always_qualifies) {}
 
-  // Shares the texts with all sessions that see this state of the database. REQUIRES: `schemas`,
-  // the usable part of the search path, decides what `names` answers.
-  void Share(DescriptorId database, const std::vector<std::string>& schemas);
+  // Shares the texts with all sessions that see this state of the database. REQUIRES: `viewpoint`
+  // decides what `names` answers, until the next call.
+  void Share(DescriptorId database, const std::string& viewpoint);
 
   const RegNames& names() const { return names_; }
 
@@ -65,6 +65,7 @@ class DefinitionTexts {
   const bool always_qualifies_;
   mutable std::unique_ptr<QueryTexts> printer_;  // made on first use
   std::shared_ptr<const PrintedTexts> shared_;   // may be null
+  std::string viewpoint_;                        // of `shared_`
 };
 
 // Returns the pg_node_tree for expressions of a table, view or domain. It identifies them and is

@@ -203,6 +203,16 @@ std::vector<std::string> SnapshotNames::UsableSchemas(bool with_implicit) const 
   return *Source(this).resolver().UsableSchemas(with_implicit);
 }
 
+std::string SnapshotNames::Viewpoint() const {
+  Source source(this);
+  const std::vector<std::string> usable = *source.resolver().UsableSchemas(true);
+  std::string text;
+  // The members of an extension are also visible in a schema that the role may not use.
+  for (const std::string& schema : source.path().as_listed()) text += " " + QuoteIdentifier(schema);
+  for (const std::string& schema : usable) text += "," + QuoteIdentifier(schema);
+  return text;
+}
+
 ExtensionPlace SnapshotNames::PlaceOfExtension(std::string_view extension) const {
   Source source(this);
   const DescriptorId database = session_.database_id();

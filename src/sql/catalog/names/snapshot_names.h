@@ -37,6 +37,8 @@ class SnapshotNames {
   bool IsVisible(NameKind kind, std::string_view schema, std::string_view key) const;
   std::string Show(NameKind kind, std::string_view schema, std::string_view key) const;
   std::vector<std::string> UsableSchemas(bool with_implicit) const;
+  // Equal for two sessions only if they print all names of the snapshot alike.
+  std::string Viewpoint() const;
 
   // How to print the members of a built-in extension, so that the names lead back to them.
   ExtensionPlace PlaceOfExtension(std::string_view extension) const;

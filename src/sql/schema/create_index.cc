@@ -151,7 +151,11 @@ class IndexBuilder {
     }
     if (!element.collation.empty() && collated == nullptr) {
       ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(element.collation, view_));
-      if (EquivalentCollation(found.oid, column) != nullptr) part.collation = found.oid;
+      // "C" stands for a user's copy of it, so that the index does not depend on the copy.
+      const bool is_copy =
+          found.oid >= kFirstUserId && found.oid != column.collation && found.rules == kCCollation;
+      const uint32_t oid = is_copy ? kCCollationOid : found.oid;
+      if (EquivalentCollation(oid, column) != nullptr) part.collation = oid;
     }
     part.descending = element.direction == ast::SortItem::Direction::kDesc;
     const bool nulls_first = element.nulls == ast::SortItem::Nulls::kFirst;

@@ -2,6 +2,7 @@
 // It changes no key, but definitions show it, because the two can differ in PostgreSQL. Pure.
 #pragma once
 
+#include "sql/catalog/catalog_view.h"
 #include "sql/catalog/descriptor.h"
 #include "sql/types/text/citext.h"
 #include "sql/types/text/collation_names.h"
@@ -21,14 +22,10 @@ inline const NamedCollation* EquivalentCollation(uint32_t oid, const ColumnDescr
   return rules == CollationOf(type) ? named : nullptr;
 }
 
-// Returns null if the definition shows none. A partitioned index and its partitions never do: they
-// match each other and the partition key here with equivalent collations, but PostgreSQL restores
-// their dump only if the collations are the same.
-inline const NamedCollation* ShownCollation(const TableDescriptor& table,
-                                            const IndexDescriptor& index, const IndexColumn& part) {
-  if (table.is_partitioned() || index.inherited_from != 0) return nullptr;
-  return EquivalentCollation(part.collation,
-                             table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))]);
-}
+// Returns null if the definition shows none for the index's column at `place`. PostgreSQL restores
+// a dump only if the indexes of partitions have the collations of their parent's, and if a unique
+// one has those of the partition keys. Here equivalent collations are enough.
+const NamedCollation* ShownCollation(const CatalogSnapshot& snapshot, const TableDescriptor& table,
+                                     const IndexDescriptor& index, size_t place);
 
 }  // namespace steno::sql

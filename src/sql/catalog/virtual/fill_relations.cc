@@ -438,7 +438,8 @@ void FillIndex(const VirtualContext& context, RowMaker& row) {
         keys.push_back(column.only_in_indexes() ? 0 : part.column_id);
         classes.push_back(
             OperatorClassFor(MethodOf(index).oid, part.operator_class, column.type.id));
-        const NamedCollation* const named = ShownCollation(table, index, part);
+        const NamedCollation* const named =
+            ShownCollation(context.snapshot, table, index, collations.size());
         collations.push_back(CollationOidOf(context, column.type.id,
                                             named != nullptr ? named->oid : column.collation));
         if (column.only_in_indexes()) expressions.push_back(&column.default_expr);

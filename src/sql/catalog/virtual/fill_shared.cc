@@ -45,15 +45,18 @@ std::string PrefixOfOperatorClass(const IndexDescriptor& index, std::string_view
 }
 
 // `whole`: as it stands in the definition of the index, with its order.
-std::string IndexColumnText(const TableDescriptor& table, const IndexDescriptor& index,
-                            const IndexColumn& part, bool whole, bool pretty,
-                            const DefinitionTexts& texts) {
+std::string IndexColumnText(const CatalogSnapshot& snapshot, const TableDescriptor& table,
+                            const IndexDescriptor& index, const IndexColumn& part, bool whole,
+                            bool pretty, const DefinitionTexts& texts) {
   const ColumnDescriptor& column =
       table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))];
   auto [out, collation] = texts.Key(column, table, pretty);
   if (!whole) return out;
-  if (const NamedCollation* const named = ShownCollation(table, index, part))
-    collation = " COLLATE " + QuoteIdentifier(named->name);
+  const auto place = static_cast<size_t>(&part - index.columns.data());
+  if (const NamedCollation* const named = ShownCollation(snapshot, table, index, place))
+    collation = " COLLATE " + texts.names()
+                                  .NameOf(TypeId::kRegCollation, named->oid)
+                                  .value_or(QuoteIdentifier(named->name));
   out += collation;
   if (const std::string_view given = part.operator_class; !given.empty())
     out.append(" ").append(PrefixOfOperatorClass(index, given, texts.names())).append(given);
@@ -165,14 +168,14 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
   if (column > 0) {
     const auto at = static_cast<size_t>(column - 1);
     if (at < index.columns.size())
-      return IndexColumnText(table, index, index.columns[at], false, pretty, texts);
+      return IndexColumnText(snapshot, table, index, index.columns[at], false, pretty, texts);
     const size_t included = at - index.columns.size();
     return included < index.included.size() ? ColumnList(table, {index.included[included]}) : "";
   }
   std::string columns;
   for (const IndexColumn& part : index.columns) {
-    columns +=
-        (columns.empty() ? "" : ", ") + IndexColumnText(table, index, part, true, pretty, texts);
+    columns += (columns.empty() ? "" : ", ") +
+               IndexColumnText(snapshot, table, index, part, true, pretty, texts);
   }
   std::string relation = QuoteIdentifier(table.name);
   if (!omits_schema)
@@ -195,8 +198,9 @@ std::string IndexDefinitionOf(const CatalogSnapshot& snapshot, const TableDescri
 namespace {
 
 // EXCLUDE USING gist (room WITH =, during WITH &&) WHERE (..).
-std::string ExclusionText(const TableDescriptor& table, const ConstraintDescriptor& constraint,
-                          bool pretty, const DefinitionTexts& texts) {
+std::string ExclusionText(const CatalogSnapshot& snapshot, const TableDescriptor& table,
+                          const ConstraintDescriptor& constraint, bool pretty,
+                          const DefinitionTexts& texts) {
   const IndexDescriptor& index = *table.FindIndex(constraint.index_id);
   std::string out = fmt::format("EXCLUDE USING {} (", MethodOf(index).name);
   for (size_t i = 0; i < constraint.column_ids.size(); ++i) {
@@ -204,8 +208,8 @@ std::string ExclusionText(const TableDescriptor& table, const ConstraintDescript
         std::ranges::find(index.columns, constraint.column_ids[i], &IndexColumn::column_id);
     if (part == index.columns.end()) continue;
     out += (i == 0 ? "" : ", ") +
-           IndexColumnText(table, index, *part, /*whole=*/true, pretty, texts) + " WITH " +
-           constraint.operators[i];
+           IndexColumnText(snapshot, table, index, *part, /*whole=*/true, pretty, texts) +
+           " WITH " + constraint.operators[i];
   }
   out += ")" + IncludeText(table, &index);
   const std::string predicate = PredicateText(table, index, pretty, texts);
@@ -233,7 +237,7 @@ std::string ConstraintDefinitionOf(const CatalogSnapshot& snapshot, const TableD
           texts.Expression(constraint.check_expr, DefinitionPlace::In(table), {.pretty = pretty}),
           constraint.validated);
     case ConstraintDescriptor::Kind::kExclusion:
-      return ExclusionText(table, constraint, pretty, texts) + timing;
+      return ExclusionText(snapshot, table, constraint, pretty, texts) + timing;
     case ConstraintDescriptor::Kind::kForeignKey:
       break;
   }

@@ -9,13 +9,16 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/deparse/definition_printer.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
 
-SqlResult<PrintedSql> IfComplete(const QueryPrinter& printer, PrintedSql sql) {
+// The definition works, and its stored form might mean something else after a restore.
+PrintedSql IfComplete(const QueryPrinter& printer, PrintedSql sql) {
   if (printer.complete()) return sql;
-  return errors::FeatureNotSupported("the text of this definition is not known");
+  AbortStatement(errors::FeatureNotSupported("a definition has a form that cannot be printed")
+                     .WithDetail("As far as it is known, it reads: " + sql.text));
 }
 
 class SnapshotTexts final : public QueryTexts {
@@ -152,8 +155,7 @@ SqlResult<std::string> ViewTextOf(const StoredQuery& query, const ast::Names& co
   ASSIGN_OR_RETURN(const BoundToPrint bound, BindToPrint(query, view));
   QueryPrinter printer({.pretty = style.pretty, .on_lines = true}, &bound.log, &names);
   printer.Query(*bound.query, {.names = &columns, .always_qualifies = style.always_qualifies});
-  ASSIGN_OR_RETURN(PrintedSql sql, IfComplete(printer, {printer.Take()}));
-  return std::move(sql.text);
+  return IfComplete(printer, {printer.Take()}).text;
 }
 
 std::unique_ptr<QueryTexts> MakeQueryTexts(const CatalogSnapshot* snapshot) {

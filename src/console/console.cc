@@ -265,14 +265,17 @@ Task<std::optional<sql::LoginSecret>> Console::FindSecretSoon(std::string user) 
   const TimerId timer = executor->PostAfter(kSecretNsMax, [read] { read.Set(std::nullopt); });
   std::optional<sql::LoginSecret> secret = co_await read.GetFuture();
   executor->CancelTimer(timer);
-  if (!secret.has_value() && user == auth::kAdministrator) co_return options_.find_root_locally();
-  co_return secret;
+  if (secret.has_value() || user != auth::kAdministrator) co_return secret;
+  // While the catalog is only slow, an outdated copy would open pages that run SQL.
+  const ClusterReport cluster = co_await options_.survey();
+  if (!cluster.health.HasLostCatalog()) co_return std::nullopt;
+  co_return options_.find_root_locally();
 }
 
 Task<sql::SqlResult<sql::LoginSecret>> Console::FindRoleSoon(std::string user) {
   std::optional<sql::LoginSecret> secret = co_await FindSecretSoon(user);
   if (secret.has_value()) co_return *std::move(secret);
-  // On a node without a replica of the catalog, a quorum that is only slow must not lock root out.
+  // A quorum that is only slow must not lock root out.
   if (user == auth::kAdministrator)
     co_return co_await options_.sessions->FindSecret(std::move(user));
   co_return sql::errors::Make(sql::sqlstate::kCannotConnectNow,

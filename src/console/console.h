@@ -76,7 +76,7 @@ class Console {
   Task<void> WatchPasswords();
   // Whether the password is still the one that it was.
   Task<bool> IsLoggedIn(Login login) ABSL_LOCKS_EXCLUDED(mu_);
-  // nullopt: nobody can tell soon. For root, the node's own store answers then.
+  // nullopt: nobody can tell soon. Without a quorum, the node's own store answers for root.
   Task<std::optional<sql::LoginSecret>> FindSecretSoon(std::string user) ABSL_LOCKS_EXCLUDED(mu_);
   Task<sql::SqlResult<sql::LoginSecret>> FindRoleSoon(std::string user);
   http::Response LoginPage(const std::string& complaint, const std::string& next) const;

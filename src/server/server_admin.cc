@@ -398,7 +398,8 @@ absl::Status Server::Impl::StartHttp() {
       .find_root_locally = [this]() -> std::optional<sql::LoginSecret> {
         absl::MutexLock lock(&mu_);
         if (store_.engine == nullptr) return std::nullopt;
-        return FindRootLocally(*store_.engine, sessions_.confirmed_root(), clock_.WallUs());
+        return FindRootLocally(*store_.engine, *store_.log, sessions_.confirmed_root(),
+                               clock_.WallUs());
       },
       .monitor = monitor_.get()});
   http_server_->HandlePages(

@@ -213,8 +213,9 @@ class Console(unittest.TestCase):
             shows(f"/nodes?node={number}", f"\nnode {number}: ")
             shows("/map", "node down")
             shows("/nodes", "no spare node to replace it")
-            for path, times in (("/keys", 1), ("/sessions", 1), ("/statements", 1), ("/slots", 0)):
-                self.assertEqual(times, shows(path, "</main>").count('<p class="warn">'), path)
+            for path, warning in (("/keys", "unreachable"), ("/sessions", "unreachable"),
+                                  ("/statements", "unreachable"), ("/slots", "confirms nothing")):
+                self.assertEqual(1, shows(path, warning).count('<p class="warn">'), path)
             shows("/statements", f"Node {number} is unreachable, so its statement history is missing")
             shows("/statements?of=transactions&order=errors", '<td class="number bad">1</td>')
             third.start()
@@ -248,11 +249,15 @@ class Console(unittest.TestCase):
             cluster.sql("""CREATE TABLE parted (id int PRIMARY KEY) PARTITION BY LIST (id);
                 CREATE TABLE rest PARTITION OF parted DEFAULT; CREATE ROLE ann;
                 CREATE TABLE fresh (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED)""")
+            browser = Browser(cluster.nodes[0])
+            browser.log_in("root")
+            for role in "ann", "root":
+                cluster.sql(f"SET ROLE {role}; SELECT 1 AS shared")
+            page = browser.follow("/statements?filter=shared", "SELECT $1 AS shared")
+            self.assertRegex(page, r"(?s)Calls</h2><p><b>1</b>.*Run by (ann|root) in defaultdb")
             cluster.sql("".join(f"CREATE TABLE p{n} PARTITION OF parted FOR VALUES IN ({n});"
                                 for n in range(200)))
             cluster.sql("INSERT INTO parted SELECT generate_series(1000, 1449); ANALYZE rest")
-            browser = Browser(cluster.nodes[0])
-            browser.log_in("root")
             self.assertNotIn(">p7<", browser.ask("/data")[1])
             parted = browser.follow("/data", "parted")
             for text in "<b>450</b>", "<h2>Ranges</h2>", "ends after 200 rows":
@@ -262,10 +267,6 @@ class Console(unittest.TestCase):
             fresh = browser.follow("/data", "fresh")
             self.assertIn("<h2>Rows</h2><p><b>–</b>", fresh)
             self.assertIn("generated as ", fresh)
-            for role in "ann", "root":
-                cluster.sql(f"SET ROLE {role}; SELECT 1 AS shared")
-            page = browser.follow("/statements?filter=shared", "SELECT $1 AS shared")
-            self.assertRegex(page, r"(?s)Calls</h2><p><b>1</b>.*Run by (ann|root) in defaultdb")
             with c.Client(cluster.nodes[0]) as holder, c.Client(cluster.nodes[0]) as waiter:
                 holder.run("SELECT pg_advisory_lock(7)")
                 waiter.process.stdin.write("SELECT pg_advisory_lock(7);\n")
@@ -318,25 +319,39 @@ class Console(unittest.TestCase):
     def test_root_logs_in_without_a_quorum(self) -> None:
         with SecureCluster(nodes=3) as cluster:
             cluster.start()
-            c.wait_until(cluster.whole, 60, "all ranges are replicated")
             survivor, *others = cluster.nodes
-            others[0].sql("ALTER ROLE root PASSWORD 'old'")
-            others[0].sql("ALTER ROLE root PASSWORD 'new'")
-            now = survivor.sql("SELECT now()")
-            applied = f"""SELECT max(replication_lag) FROM steno.metrics
-                WHERE node = {survivor.number()} AND time > '{now}'"""
-            c.wait_until(lambda: survivor.sql(applied) == "0", 60, "it has applied that")
-            for node in others:
-                node.kill()
-            # After a restart, nothing that the node has remembered helps.
-            survivor.kill()
-            survivor.start()
-            c.wait_until(lambda: survivor.health("/livez") == 200, 30, "the survivor runs")
             browser = Browser(survivor, f"{cluster.certs}/ca.crt")
-            c.wait_until(lambda: browser.log_in("root", "new") == 303, 60, "root logs in", 1)
+
+            def survive(*changes: str) -> None:
+                c.wait_until(cluster.whole, 60, "all ranges are replicated")
+                for change in changes:
+                    others[0].sql(change)
+                now = others[0].sql("SELECT now()")
+                applied = f"""SELECT min(replication_lag) FROM steno.metrics
+                    WHERE node = {survivor.number()} AND time > '{now}'"""
+                c.wait_until(lambda: others[0].sql(applied) == "0", 60, "it has applied that", 1)
+                for node in cluster.nodes:
+                    node.kill()
+                # After a crash, nothing that the node has remembered helps.
+                survivor.start()
+                c.wait_until(lambda: survivor.health("/livez") == 200, 30, "the survivor runs")
+
+            def is_wrong(password: str) -> bool:
+                status, page = browser.ask("/login", {"user": "root", "password": password})
+                self.assertEqual(403, status)
+                return "Wrong" in page
+
+            survive("ALTER ROLE root PASSWORD 'one'", "GRANT pg_monitor TO root",
+                    "ALTER ROLE root PASSWORD 'two'", "CREATE ROLE later", "CREATE ROLE last")
+            c.wait_until(lambda: browser.log_in("root", "two") == 303, 60, "root logs in", 1)
             self.assertIn("unavailable: no quorum", browser.ask("/")[1])
             self.assertNotIn("No backup has been taken", browser.ask("/")[1])
-            self.assertIn("Wrong", browser.ask("/login", {"user": "root", "password": "old"})[1])
+            self.assertTrue(is_wrong("one"))
+            for node in others:
+                node.start()
+            # The crash makes the node forget that its last entry was committed.
+            survive("ALTER ROLE root PASSWORD 'three'")
+            c.wait_until(lambda: is_wrong("two"), 60, "the revoked password is refused", 1)
 
     def test_passwords_and_certificates(self) -> None:
         with c.Cluster(nodes=1) as cluster:

@@ -46,3 +46,7 @@ class SecureCluster(c.Cluster):
     def init(self) -> bool:
         result = steno("init", f"--certs-dir={self.certs}", f"--host={self.nodes[0].rpc}")
         return result.returncode == 0
+
+    def whole(self) -> bool:
+        result = steno("node", "status", f"--certs-dir={self.certs}", f"--host={self.alive()[0].rpc}")
+        return result.returncode == 0

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "kv/storage/engine.h"
+#include "kv/storage/raft_log.h"
 #include "sql/session/session.h"
 
 namespace steno::server {
@@ -17,8 +18,9 @@ struct ConfirmedPassword {
 };
 
 // Reads the node's own replica of the catalog; none if it has none. No password is right if
-// `confirmed` shows that this replica is behind.
+// `confirmed` or `log` shows that this replica is behind.
 std::optional<sql::LoginSecret> FindRootLocally(const storage::Reader& store,
+                                                const storage::RaftLog& log,
                                                 const ConfirmedPassword& confirmed, int64_t now_us);
 
 }  // namespace steno::server

@@ -327,7 +327,7 @@ Task<Result> Console::QueryAsRoot(std::string sql, std::string peer) {
 }
 
 Task<void> Console::QueryProblems() {
-  const Result view = co_await QueryAsRoot(kProblemsQuery, /*peer=*/"");
+  const Result view = co_await QueryAsRoot(kSqlProblemsQuery, /*peer=*/"");
   problem_metric_.SetQueried(ProblemsIn(view));
 }
 

@@ -1,7 +1,5 @@
 #include "console/problem_metric.h"
 
-#include <algorithm>
-
 namespace steno::console {
 
 std::vector<Problem> ProblemsIn(const Result& result) {

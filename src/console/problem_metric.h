@@ -17,7 +17,12 @@ namespace steno::console {
 
 inline constexpr char kProblemsQuery[] =
     "SELECT severity, problem, action, page, kind FROM pg_steno.problems ORDER BY 1";
-// Returns the rows of that query. If it has failed, that is the one problem.
+// Omits the nodes' critical problems: they would outlast an election until the next query, which is
+// long enough for an alert.
+inline constexpr char kSqlProblemsQuery[] =
+    "SELECT severity, problem, action, page, kind FROM pg_steno.workload_problems UNION ALL "
+    "SELECT severity, problem, action, page, kind FROM pg_steno.node_problems WHERE severity > 1";
+// Returns the rows of either query. If it has failed, that is the one problem.
 std::vector<Problem> ProblemsIn(const Result& result);
 
 class ProblemMetric {
@@ -27,7 +32,7 @@ class ProblemMetric {
 
   // Replaces the problems that FindProblems has found, which needs no quorum.
   void SetReported(std::vector<Problem> problems) ABSL_LOCKS_EXCLUDED(mu_);
-  // Replaces those of the view, which is read less often. Kinds that are reported count once.
+  // Replaces those of kSqlProblemsQuery, which runs less often. Reported kinds count once.
   void SetQueried(std::vector<Problem> problems) ABSL_LOCKS_EXCLUDED(mu_);
 
  private:

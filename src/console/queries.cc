@@ -75,6 +75,16 @@ Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::Open(const Login* 
   co_return co_await OpenWith(std::move(options), login->id);
 }
 
+Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::OpenAsRoot(std::string database,
+                                                                         std::string peer) {
+  sql::SessionOptions options{
+      .user = "root", .database = std::move(database), .client_address = std::move(peer)};
+  // The logs record what people do. These queries would appear there as root's, every minute.
+  options.settings = {
+      {"pgaudit.log", "none"}, {"log_statement", "none"}, {"log_min_duration_statement", "-1"}};
+  return OpenWith(std::move(options), "");
+}
+
 Task<sql::SqlResult<std::unique_ptr<Queries>>> QuerySessions::OpenWith(sql::SessionOptions options,
                                                                        std::string login_id) {
   const std::optional<uint32_t> reserved = Reserve();

@@ -61,11 +61,7 @@ class QuerySessions {
   Task<sql::SqlResult<std::unique_ptr<Queries>>> Open(const Login* login, std::string database,
                                                       std::string peer);
   // The same for the console's own queries, to which no rule applies.
-  Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenAsRoot(std::string database,
-                                                            std::string peer) {
-    return OpenWith(
-        {.user = "root", .database = std::move(database), .client_address = std::move(peer)}, "");
-  }
+  Task<sql::SqlResult<std::unique_ptr<Queries>>> OpenAsRoot(std::string database, std::string peer);
   Task<void> Close(std::unique_ptr<Queries> queries);
   // Also cancels the sessions that are opened later.
   void CancelAll() ABSL_LOCKS_EXCLUDED(mu_);

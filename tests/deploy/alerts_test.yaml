@@ -44,6 +44,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, kind: unheard_of}
             exp_annotations: {summary: "unheard_of: the console and steno.problems say what to do"}
+  - name: a node is away for a restart, and then for good; another never joins
+    interval: 1m
+    input_series:
+      - {series: 'steno_serving{instance="b"}', values: 0x20}
+      - {series: 'steno_problems{instance="a",kind="node_unreachable",severity="critical"}', values: 1x3 0x2 1x13}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 3m}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: StenoNodeProblem
+        exp_alerts:
+          - exp_labels: {severity: critical, kind: node_unreachable}
+            exp_annotations: {summary: "node_unreachable: the console and steno.problems say what to do"}
+      - eval_time: 15m
+        alertname: StenoNotServing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations: {summary: b takes no statements; its /health says why}
   - name: an audit finds a difference
     interval: 1m
     input_series:

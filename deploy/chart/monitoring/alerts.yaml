@@ -6,8 +6,15 @@ groups:
     rules:
       # Whatever the cluster can tell by itself is a row of steno.problems, and needs no rule of its own.
       - alert: StenoCriticalProblem
-        expr: max by (namespace, job, kind) (steno_problems{severity="critical"}) > 0
+        expr: max by (namespace, job, kind) (steno_problems{severity="critical",kind!~"node_.*"}) > 0
         for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.kind }}: the console and steno.problems say what to do"
+      - alert: StenoNodeProblem
+        # A node that restarts, or moves to another machine, is away for more than a minute.
+        expr: max by (namespace, job, kind) (steno_problems{severity="critical",kind=~"node_.*"}) > 0
+        for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.kind }}: the console and steno.problems say what to do"
@@ -39,6 +46,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No node can be scraped
+      - alert: StenoNotServing
+        # A node that belongs to no cluster is in no cluster's problems.
+        expr: steno_serving == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes no statements; its /health says why"
       - alert: StenoRestarts
         expr: changes(steno_process_start_time_seconds[30m]) > 2
         labels: {severity: warning}

@@ -189,7 +189,7 @@ Task<http::Response> Console::Answer(http::Request request) {
     const std::string next = OwnAddress(request.path + "?" + request.query);
     response = Redirect(next == "/" ? "/login" : "/login?next=" + EscapeUrl(next));
   } else if (request.posts && !auth::SameSecret(FieldOf(request.body, "token"), login->token)) {
-    response = Refuse(403, "invalid form token: reload the page and try again");
+    response = LoginPage("That form belongs to an earlier login, and did nothing.", request.path);
   } else if (request.path == "/logout" && request.posts) {
     logins_.End(id);
     response = Redirect("/login");

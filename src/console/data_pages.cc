@@ -231,6 +231,19 @@ Task<void> ShowSlots(Visit* visit) {
     for (const size_t column : {4, 5}) row[column] = DurationCell(row[column].text);
   }
   page.AddTable(slots.columns, rows);
+  const auto has = [&rows](std::string_view state) {
+    return std::ranges::any_of(rows, [state](const Row& row) { return row[1].text == state; });
+  };
+  if (has("stalled")) {
+    page.Paragraph("The consumer of a stalled slot confirms nothing. Check it, and restart it.",
+                   "warn");
+  }
+  if (has("lost")) {
+    page.Paragraph(
+        "The changes of a lost slot are gone. Drop it with pg_drop_replication_slot(), "
+        "and give its consumer a new slot and a new copy of the tables.",
+        "bad");
+  }
 }
 
 Task<std::vector<Problem>> FindFailingSubscriptions(Visit* visit) {

@@ -22,7 +22,7 @@ absl::Status Explain(const grpc::Status& status) {
   if (tells("handshake") || tells("ertificate") || tells("SSL")) {
     return absl::UnavailableError(
         "no encrypted connection: one side has certificates (--certs-dir) and the other "
-        "has none (--insecure), or they are of different authorities");
+        "has none (--insecure), or they are of different authorities, or one has expired");
   }
   if (tells("Connection refused")) return absl::UnavailableError("nobody listens there");
   return FromGrpc(status);

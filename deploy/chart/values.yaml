@@ -37,9 +37,7 @@ resources:
   limits: {memory: 1Gi}
 # Of each pod; block storage that one machine mounts. className "" is the cluster's default.
 storage:
-  # Kubernetes refuses to change this later. Set enlargeTo instead, if the class allows expansion.
   size: 10Gi
-  enlargeTo: ""
   className: ""
 
 # How clients reach the nodes: the Service RELEASE-sql, port 5432. NodePort and LoadBalancer keep the
@@ -60,10 +58,9 @@ drain:
   wait: 10
   timeout: 30
   # Before both: how long a deleted pod keeps running while another node is down or catching up, so
-  # that an update does not cost the quorum. After that it stops regardless. 0 turns the wait off.
+  # that an update does not cost the quorum. It also bounds the time in which a pod above `nodes`
+  # hands over its data after `kubectl apply`. After that it stops regardless. 0 turns the wait off.
   replicaWait: 3600
-  # How long a pod above `nodes` keeps running after its deletion, while it hands over its data.
-  removalWait: 86400
 
 # Copies of all data in an S3 store: no backups unless `to` says s3://BUCKET/PREFIX.
 backup:
@@ -92,9 +89,9 @@ backup:
   # Seconds after which a Job is ended, so that one that cannot start blocks no later one. 0: never.
   deadline: {full: 82800, incremental: 3600}
 
-# While `from` is set, a Job runs `steno restore` once, with the Secrets of `backup`: of one table or
-# database, or else of everything into a new cluster. Clear it afterwards, or a change of the image
-# runs the Job again.
+# Only for `helm template --show-only templates/restore.yaml`, which prints a Job that runs
+# `steno restore` with the Secrets of `backup`: of one table or database, or else of everything into a
+# new cluster (docs/kubernetes.md). Never put these into the values of a release.
 restore:
   from: ""
   at: ""

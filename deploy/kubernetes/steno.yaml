@@ -6,7 +6,7 @@
 # First create the Secrets steno-node, steno-root and steno-password, as docs/kubernetes.md shows.
 # Put the image where the cluster finds it, and its name below.
 # Do not edit: tests/deploy/chart.py --update writes this file.
-# Digest: d400504105dbf75f
+# Digest: 4b3bfb9383f55585
 ---
 # Source: steno/templates/services.yaml
 apiVersion: networking.k8s.io/v1
@@ -111,22 +111,6 @@ spec:
     - {name: nodes, port: 26257, targetPort: nodes}
 ---
 # Source: steno/templates/services.yaml
-# For a decommissioned node that starts: this name resolves while the Job that removes nodes runs.
-apiVersion: v1
-kind: Service
-metadata:
-  name: steno-removal
-  labels:
-    app.kubernetes.io/name: steno
-    app.kubernetes.io/instance: steno
-spec:
-  clusterIP: None
-  selector:
-    app.kubernetes.io/name: steno
-    app.kubernetes.io/instance: steno
-    app.kubernetes.io/component: scale-down
----
-# Source: steno/templates/services.yaml
 # For clients: any node that is ready.
 apiVersion: v1
 kind: Service
@@ -173,7 +157,7 @@ spec:
       automountServiceAccountToken: false
       # Kubernetes would set STENO_PORT and others like it, which are no settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 86460
+      terminationGracePeriodSeconds: 3660
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -210,19 +194,19 @@ spec:
               #!/bin/bash
               # The command of a node's container.
               set -e
-              # A pod that is added again gets the volume of a decommissioned node, and joins as a new one. It
-              # must not do so while the Job that has removed it still runs, because it is about to be deleted.
-              if [[ -e $STENO_STORE/DECOMMISSIONED ]] && ! getent hosts "$1-removal.$POD_NAMESPACE.svc"; then
+              # A pod that is added again gets the volume of a decommissioned node, and joins as a new one. The pod
+              # in which the node was decommissioned must not, because it is about to be deleted.
+              if [[ -e $STENO_STORE/DECOMMISSIONED && $(cat "$STENO_STORE.pod" 2>/dev/null) != "$POD_UID" ]]; then
                 # The store is kept: that of a node which was given up as lost may have the last copy of a range.
                 rm -rf "$STENO_STORE.decommissioned"
                 mv "$STENO_STORE" "$STENO_STORE.decommissioned"
               fi
-              shift
+              # A node with a full disk must still start.
+              echo "$POD_UID" >"$STENO_STORE.pod" || true
               # The locality is left out if the pod has no zone. settings.locality comes first.
               [[ -v STENO_LOCALITY || -z $POD_REGION ]] || export STENO_REGION=${STENO_REGION-$POD_REGION}
               STENO_LOCALITY=${STENO_LOCALITY-${POD_ZONE:+zone=$POD_ZONE}} exec steno "$@"
             - start-node
-            - "steno"
           args: [start]
           ports:
             - {name: sql, containerPort: 5432}
@@ -231,6 +215,8 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: POD_UID
+              valueFrom: {fieldRef: {fieldPath: metadata.uid}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             # Kubernetes 1.35 and later copy these labels from the machine.
@@ -261,9 +247,8 @@ spec:
                     # The preStop hook: delays SIGTERM while the cluster cannot spare this node, which keeps voting.
                     set -u
                     release=$1
-                    removal_s=$2
-                    limit_s=$3
-                    patience_s=$4 # outlasts an election or a slow answer, which briefly hide a reason to wait
+                    limit_s=$2
+                    patience_s=$3 # outlasts an election or a slow answer, which briefly hide a reason to wait
                     ordinal=${POD_NAME##*-}
                     port=${STENO_LISTEN##*:}
                     host=--host=127.0.0.1:$port
@@ -312,19 +297,25 @@ spec:
                       done
                       return 1
                     }
+                    give_up_at_the_limit() {
+                      ((SECONDS < limit_s)) && return
+                      echo "stopping after $SECONDS s although the cluster cannot spare this node" >&2
+                      exit 1
+                    }
                     # The node exits once it is decommissioned, which ends this hook too.
                     leave_if_surplus() {
                       local last is_surplus=false
-                      while ((SECONDS < removal_s)); do
+                      while true; do
                         last=$(last_wanted)
                         if [[ $last ]] && ((last >= ordinal)); then
-                          $is_surplus && steno node decommission --cancel "$host" "$STENO_ADVERTISE:$port" && SECONDS=0
+                          $is_surplus && steno node decommission --cancel "$host" "$STENO_ADVERTISE:$port"
                           return
                         fi
                         [[ $last ]] || { $is_surplus && another_pod_stays; } || return
                         $is_surplus || [[ $(id_at "$STENO_ADVERTISE") ]] || return
                         is_surplus=true
                         steno node decommission "$host" "$STENO_ADVERTISE:$port"
+                        give_up_at_the_limit
                         sleep 2
                       done
                     }
@@ -346,15 +337,11 @@ spec:
                       elif ((SECONDS - last_needed >= patience_s)); then
                         exit 0
                       fi
-                      if ((SECONDS >= limit_s)); then
-                        echo "stopping after $SECONDS s although the cluster cannot spare this node" >&2
-                        exit 1
-                      fi
+                      give_up_at_the_limit
                       sleep 1
                     done
                   - wait-for-replicas
                   - "steno"
-                  - "86400"
                   - "3600"
                   - "15"
           # A node that waits for its cluster, or has no quorum, is alive: restarts would not help it.
@@ -371,8 +358,9 @@ spec:
             # A node that hangs must not get the pod's long grace period.
             terminationGracePeriodSeconds: 60
           # /ready would take healthy nodes out of the Service while another node is missing.
+          # All pods share one certificate, so its expiry would leave the Service without any.
           readinessProbe:
-            httpGet: {path: /health, port: http}
+            httpGet: {path: "/health?ignore=certificate", port: http}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2

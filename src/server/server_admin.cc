@@ -379,9 +379,12 @@ absl::Status Server::Impl::StartHttp() {
                           .page_executor = executor_.get(),
                           .is_proxy = std::move(is_proxy)},
       &threads_->probes);
-  http_server_->Handle("/health", http::HealthHandler([this] {
-                         return UnlessExpired(credentials_.get(), clock_, CheckHealth());
-                       }));
+  http_server_->Handle("/health", [this](std::string_view query) {
+    // Nodes that share a certificate would fail together, also for clients that do not verify it.
+    tls::Credentials* const checked = query == "ignore=certificate" ? nullptr : credentials_.get();
+    return http::HealthHandler([&] { return UnlessExpired(checked, clock_, CheckHealth()); })(
+        query);
+  });
   http_server_->Handle("/ready", http::HealthHandler([this] {
                          return UnlessExpired(credentials_.get(), clock_, CheckReady());
                        }));

@@ -48,11 +48,11 @@ OTHER_VALUES = {
     "defaults": "postgres",
     "insecure": True,
     "resources": {"limits": {"memory": "4Gi"}},
-    "storage": {"size": "1Ti", "enlargeTo": "2Ti", "className": "fast"},
+    "storage": {"size": "1Ti", "className": "fast"},
     "service": {"type": "LoadBalancer", "annotations": {"example.com/internal": "true"}},
     "spread": "preferred",
     "region": "eu-west",
-    "drain": {"wait": 3, "timeout": 4, "replicaWait": 5, "removalWait": 6},
+    "drain": {"wait": 3, "timeout": 4, "replicaWait": 5},
     "backup": {"to": "s3://bucket/steno", "secret": "store", "full": "0 1 * * 0",
                "incremental": "*/2 * * * *", "encryptionSecret": "backup-key",
                "deadline": {"full": 7200, "incremental": 0}},
@@ -189,7 +189,7 @@ def check_login_rules(rendered: str) -> None:
 
 
 def check_defaults(rendered: str) -> None:
-    init, = (job for job in objects_of_kind(rendered, "Job") if "-init-" in job["metadata"]["name"])
+    init, = (job for job in objects_of_kind(rendered, "Job") if "-init-" in job["metadata"].get("name", ""))
     defaults = variable_of(init["spec"]["template"]["spec"], "STENO_DEFAULTS")
     if defaults != "postgres":
         raise SystemExit(f"the cluster is created with the defaults {defaults}")
@@ -234,8 +234,8 @@ def main() -> int:
     missing = set(values) - set(OTHER_VALUES) - set(SECURE_VALUES)
     if missing:
         raise SystemExit(f"values without a test: {missing}")
-    chart.lint(OTHER_VALUES)
-    chart.lint(SECURE_VALUES)
+    for linted in OTHER_VALUES, SECURE_VALUES:
+        chart.lint({**linted, "restore": {}})  # no release may have that Job
     chart.check_refusals()
     check_backup_key(chart.render(OTHER_VALUES))
     check_backup_key(chart.render(SECURE_VALUES))

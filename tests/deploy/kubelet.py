@@ -135,7 +135,7 @@ class Pod(threading.Thread):
         user = self.spec["securityContext"]["runAsUser"]
         volume = self.kubelet.volume(self.scope, self.spec)
         os.chown(volume, user, user)
-        fields = {"metadata.name": self.name, "metadata.namespace": self.scope}
+        fields = {"metadata.name": self.name, "metadata.namespace": self.scope, "metadata.uid": self.uid}
         environment = {"PATH": f"{self.kubelet.bin}:{os.environ['PATH']}",
                        **manifests.environment(self.container, fields)}
         inside = 'hostname "$0" && mount --bind "$1" /var/lib/steno && shift && exec "$@"'

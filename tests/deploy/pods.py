@@ -14,6 +14,7 @@ import collections.abc
 import os
 import pathlib
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -114,6 +115,16 @@ class Operator:
             line = line.replace(word, meaning)
         return self.plane.type(line)
 
+    def enlarge_volumes(self, size: str) -> None:
+        """By the commands that `helm status` prints."""
+        notes = self.type("helm status steno")
+        notes = notes.partition("Larger volumes")[2]
+        commands = re.findall(r"^  ((?:kubectl|helm) .*)$", notes, re.MULTILINE)
+        if len(commands) < 3:
+            raise RuntimeError(f"there are no commands for larger volumes: {notes}")
+        for command in commands:
+            self.plane.type(command.replace("SIZE", size).replace("CHART", "deploy/chart"))
+
     def apply(self, values: str) -> None:
         """As a tool does it that neither looks anything up nor waits for a hook."""
         self.plane.type(f"helm template steno deploy/chart --set insecure=true,{values} | kubectl apply -f -")
@@ -168,9 +179,7 @@ def test_changes(operator: Operator, client: Client) -> bool:
         "helm upgrade steno deploy/chart --reset-then-reuse-values --set nodes=5"))
     more = operator.pods()
     check(len(more) == 5 and upgraded.items() <= more.items(), "adding nodes restarted others")
-    during("larger volumes", lambda: operator.type(
-        "helm upgrade steno deploy/chart --reset-then-reuse-values --take-ownership --force-conflicts "
-        "--set storage.enlargeTo=SIZE", SIZE="20Gi"))
+    during("larger volumes", lambda: operator.enlarge_volumes("20Gi"))
     check(operator.pods() == more, "larger volumes restarted a node")
     during("a machine is drained", lambda: operator.plane.type(
         "kubectl drain --timeout=200s $(kubectl get pod steno-0 -o jsonpath='{.spec.nodeName}')"))

@@ -72,24 +72,16 @@ class Values(unittest.TestCase):
     def test_a_job_restores(self):
         values = {**SECURE, "backup": BACKUP,
                   "restore": {"from": "s3://b/p", "database": "shop", "as": "old"}}
-        (job,) = jobs_of(render(values), "restore")
+        helm = chart.Chart(programs.find("helm"))
+        job = yaml.safe_load(helm.run("template", values, "--show-only=templates/restore.yaml").stdout)
         container = manifests.container(job)
         self.assertEqual(["restore", "--host=steno:26257", "--from=s3://b/p", "--database=shop", "--as=old"],
                          container["args"])
         self.assertEqual(["root", "7"], secrets_of(job))
         self.assertEqual(["STENO_CERTS_DIR", "STENO_ENCRYPTION_KEY_FILE"], names(container["env"]))
         self.assertIn({"name": "tmp", "mountPath": "/tmp"}, container["volumeMounts"])
-        self.assertEqual([job], jobs_of(render({**values, "nodes": 5}), "restore"), "it would run again")
-
-    def test_larger_volumes_leave_the_stateful_set_alone(self):
-        objects = render({**SECURE, "storage": {"enlargeTo": "20Gi"}})
-        self.assertEqual(manifests.only(render(SECURE), "StatefulSet"),
-                         manifests.only(objects, "StatefulSet"))
-        claims = named(objects, "PersistentVolumeClaim")
-        self.assertEqual([f"data-steno-{i}" for i in range(3)], sorted(claims))
-        for claim in claims.values():
-            self.assertEqual("20Gi", claim["spec"]["resources"]["requests"]["storage"])
-            self.assertEqual("keep", claim["metadata"]["annotations"]["helm.sh/resource-policy"])
+        self.assertNotIn("name", job["metadata"], "kubectl could apply it, and later again")
+        self.assertIn("restore.from is only for", helm.run("template", values, "--is-upgrade").stderr)
 
     def test_the_notes_name_a_host_of_the_manuals_certificate(self):
         done = chart.Chart(programs.find("helm")).run("install", SECURE, "--name-template=steno",
@@ -202,9 +194,9 @@ class Values(unittest.TestCase):
 
     def test_only_the_hook_extends_the_grace_period(self):
         # None removes the default, as `helm upgrade --reuse-values` from an older chart does.
-        for value, seconds in [(None, 86400), (1000000, 1000000), (0, 0)]:
+        for value, seconds in [(None, 3600), (1000000, 1000000), (0, 0)]:
             with self.subTest(value=value):
-                spec = pod_spec(render({**INSECURE, "drain": {"replicaWait": value, "removalWait": value}}))
+                spec = pod_spec(render({**INSECURE, "drain": {"replicaWait": value}}))
                 (node,) = spec["containers"]
                 self.assertEqual(seconds + 60, spec["terminationGracePeriodSeconds"])
                 for probe in ("startupProbe", "livenessProbe"):

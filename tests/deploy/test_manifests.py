@@ -31,7 +31,7 @@ class Manifests(unittest.TestCase):
     def test_settings_of_nodes(self) -> None:
         node = manifests.container(manifests.only(manifests.load(), "StatefulSet"))
         known = re.findall(r"Env:(STENO_\w+)", steno("help", *node["args"]))
-        fields = {"metadata.name": "steno-0", "metadata.namespace": "default"}
+        fields = {"metadata.name": "steno-0", "metadata.namespace": "default", "metadata.uid": "u"}
         names = [name for name in manifests.environment(node, fields) if name.startswith("STENO_")]
         self.assertGreater(len(names), 5)
         self.assertEqual([name for name in names if name not in known], [])
@@ -45,25 +45,27 @@ class Manifests(unittest.TestCase):
                 ("", "", {}, "|"), ("", "eu-1a", {}, "|zone=eu-1a"), ("eu", "eu-1a", {}, "eu|zone=eu-1a"),
                 ("eu", "eu-1a", {"STENO_REGION": "west"}, "west|zone=eu-1a"),
                 ("eu", "eu-1a", {"STENO_LOCALITY": "rack=7"}, "|rack=7")]:
-            fields = {"metadata.name": "steno-0", "metadata.namespace": "default",
+            fields = {"metadata.name": "steno-0", "metadata.namespace": "default", "metadata.uid": "u",
                       "metadata.labels['topology.kubernetes.io/region']": region,
                       "metadata.labels['topology.kubernetes.io/zone']": zone}
             environment = {**manifests.environment(node, fields), **settings,
+                           "STENO_STORE": f"{directory}/data",
                            "PATH": f"{directory}:{os.environ['PATH']}"}
             self.assertEqual(f"start [{expected}]\n", subprocess.check_output(
                 [*node["command"], *node["args"]], env=environment, text=True))
 
-    def test_a_decommissioned_store_is_set_aside_once_the_removal_has_ended(self) -> None:
+    def test_only_another_pod_sets_a_decommissioned_store_aside(self) -> None:
         node = manifests.container(manifests.only(manifests.load(), "StatefulSet"))
-        for marked, job_runs, stays in (False, False, True), (True, True, True), (True, False, False):
-            directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-            for name, code in ("steno", 0), ("getent", 0 if job_runs else 2):
-                (directory / name).write_text(f"#!/bin/sh\nexit {code}\n")
-                (directory / name).chmod(0o755)
-            (directory / "data").mkdir()
-            (directory / "data" / ("DECOMMISSIONED" if marked else "IDENTITY")).touch()
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (directory / "steno").write_text("#!/bin/sh\n")
+        (directory / "steno").chmod(0o755)
+        (directory / "data").mkdir()
+        for pod, file, stays in (("a", "IDENTITY", True), ("b", "IDENTITY", True),
+                                 ("b", "DECOMMISSIONED", True), ("c", "DECOMMISSIONED", False)):
+            (directory / "data" / file).touch()
             subprocess.run([*node["command"], *node["args"]], check=True, env={
-                "STENO_STORE": f"{directory}/data", "PATH": f"{directory}:{os.environ['PATH']}"})
+                "POD_UID": pod, "STENO_STORE": f"{directory}/data",
+                "PATH": f"{directory}:{os.environ['PATH']}"})
             self.assertEqual((stays, not stays),
                              ((directory / "data").exists(), (directory / "data.decommissioned").exists()))
 

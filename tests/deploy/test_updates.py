@@ -51,8 +51,8 @@ class Updates(unittest.TestCase):
 
     def start_hook(self, node, limit_s, patience_s):
         command = self.container["lifecycle"]["preStop"]["exec"]["command"]
-        environment = {**manifests.environment(self.container, {"metadata.name": "steno-0",
-                                                                "metadata.namespace": "default"}),
+        fields = {"metadata.name": "steno-0", "metadata.namespace": "default", "metadata.uid": "u"}
+        environment = {**manifests.environment(self.container, fields),
                        "STENO_ADVERTISE": "127.0.0.1", "STENO_LISTEN": f":{node.rpc_port}",
                        "PATH": f"{self.bin}:{os.environ['PATH']}", "STENO_INSECURE": "true"}
         del environment["STENO_CERTS_DIR"]
@@ -129,7 +129,7 @@ case $2 in
 esac
 """
 
-    def run_hook(self, ordinal, last, last_later):
+    def run_hook(self, ordinal, last, last_later, limit_s=0):
         """`last` is the highest pod of the manifests. Returns the exit code and the node's requests."""
         directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         pods = "".join(f"192.0.2.{i} {name}.ns.svc\n" for i in range(5)
@@ -140,7 +140,7 @@ esac
             (directory / name).write_text(text)
             (directory / name).chmod(0o755)
         hook = subprocess.run(
-            ["bash", manifests.CHART / "files/wait-for-replicas.sh", "db", str(NEVER_S), "0", "0"],
+            ["bash", manifests.CHART / "files/wait-for-replicas.sh", "db", str(limit_s), "0"],
             capture_output=True, timeout=TIMEOUT_S,
             env={"PATH": f"{directory}:{os.environ['PATH']}", "POD_NAME": f"db-{ordinal}",
                  "POD_NAMESPACE": "ns", "STENO_LISTEN": ":26257",
@@ -149,7 +149,11 @@ esac
 
     def test_a_surplus_node_leaves_until_it_is_wanted_again(self):
         self.assertEqual((0, "node decommission db-4.db.ns.svc:26257\n"
-                             "node decommission --cancel db-4.db.ns.svc:26257\n"), self.run_hook(4, 2, 4))
+                             "node decommission --cancel db-4.db.ns.svc:26257\n"),
+                         self.run_hook(4, 2, 4, NEVER_S))
+
+    def test_a_removal_that_does_not_end_in_time_fails(self):
+        self.assertEqual((1, "node decommission db-4.db.ns.svc:26257\n"), self.run_hook(4, 2, 2))
 
     def test_wanted_pods_stop_one_at_a_time(self):
         self.assertEqual((0, ""), self.run_hook(4, 4, 4))

@@ -2,9 +2,8 @@
 # The preStop hook: delays SIGTERM while the cluster cannot spare this node, which keeps voting.
 set -u
 release=$1
-removal_s=$2
-limit_s=$3
-patience_s=$4 # outlasts an election or a slow answer, which briefly hide a reason to wait
+limit_s=$2
+patience_s=$3 # outlasts an election or a slow answer, which briefly hide a reason to wait
 ordinal=${POD_NAME##*-}
 port=${STENO_LISTEN##*:}
 host=--host=127.0.0.1:$port
@@ -65,19 +64,26 @@ a_higher_pod_is_next() {
   return 1
 }
 
+give_up_at_the_limit() {
+  ((SECONDS < limit_s)) && return
+  echo "stopping after $SECONDS s although the cluster cannot spare this node" >&2
+  exit 1
+}
+
 # The node exits once it is decommissioned, which ends this hook too.
 leave_if_surplus() {
   local last is_surplus=false
-  while ((SECONDS < removal_s)); do
+  while true; do
     last=$(last_wanted)
     if [[ $last ]] && ((last >= ordinal)); then
-      $is_surplus && steno node decommission --cancel "$host" "$STENO_ADVERTISE:$port" && SECONDS=0
+      $is_surplus && steno node decommission --cancel "$host" "$STENO_ADVERTISE:$port"
       return
     fi
     [[ $last ]] || { $is_surplus && another_pod_stays; } || return
     $is_surplus || [[ $(id_at "$STENO_ADVERTISE") ]] || return
     is_surplus=true
     steno node decommission "$host" "$STENO_ADVERTISE:$port"
+    give_up_at_the_limit
     sleep 2
   done
 }
@@ -101,9 +107,6 @@ while true; do
   elif ((SECONDS - last_needed >= patience_s)); then
     exit 0
   fi
-  if ((SECONDS >= limit_s)); then
-    echo "stopping after $SECONDS s although the cluster cannot spare this node" >&2
-    exit 1
-  fi
+  give_up_at_the_limit
   sleep 1
 done

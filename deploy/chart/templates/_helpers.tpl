@@ -128,7 +128,6 @@ capabilities:
 
 {{- define "steno.podSpec" -}}
 {{- $replicaWait := include "steno.replicaWait" . | int }}
-{{- $removalWait := dig "removalWait" 86400 .Values.drain | int }}
 {{- $backup := ternary .Values.backup dict (not (empty (include "steno.backupByNodes" .))) }}
 {{- $stopSeconds := add .Values.drain.wait .Values.drain.timeout 20 -}}
 automountServiceAccountToken: false
@@ -137,7 +136,7 @@ serviceAccountName: {{ quote . }}
 {{- end }}
 # Kubernetes would set STENO_PORT and others like it, which are no settings.
 enableServiceLinks: false
-terminationGracePeriodSeconds: {{ add (max $replicaWait $removalWait) $stopSeconds }}
+terminationGracePeriodSeconds: {{ add $replicaWait $stopSeconds }}
 securityContext:
   {{- include "steno.podSecurity" . | nindent 2 }}
 affinity:
@@ -173,7 +172,6 @@ containers:
       - |
         {{- .Files.Get "files/start-node.sh" | trim | nindent 8 }}
       - start-node
-      - {{ quote .Release.Name }}
     args: [start]
     ports:
       - {name: sql, containerPort: 5432}
@@ -185,6 +183,8 @@ containers:
     env:
       - name: POD_NAME
         valueFrom: {fieldRef: {fieldPath: metadata.name}}
+      - name: POD_UID
+        valueFrom: {fieldRef: {fieldPath: metadata.uid}}
       - name: POD_NAMESPACE
         valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
       # Kubernetes 1.35 and later copy these labels from the machine.
@@ -229,7 +229,7 @@ containers:
     envFrom:
       - secretRef: {name: {{ quote . }}}
     {{- end }}
-    {{- if or $replicaWait $removalWait }}
+    {{- if $replicaWait }}
     # The StatefulSet controller ignores the disruption budget: it deletes the highest outdated pod
     # even if a lower one is down or catching up, and all surplus pods at once.
     lifecycle:
@@ -242,7 +242,6 @@ containers:
               {{- .Files.Get "files/wait-for-replicas.sh" | trim | replace "\n\n" "\n" | nindent 14 }}
             - wait-for-replicas
             - {{ quote .Release.Name }}
-            - {{ quote $removalWait }}
             - {{ quote $replicaWait }}
             - "15"
     {{- end }}
@@ -260,8 +259,9 @@ containers:
       # A node that hangs must not get the pod's long grace period.
       terminationGracePeriodSeconds: {{ $stopSeconds }}
     # /ready would take healthy nodes out of the Service while another node is missing.
+    # All pods share one certificate, so its expiry would leave the Service without any.
     readinessProbe:
-      httpGet: {path: /health, port: http}
+      httpGet: {path: "/health?ignore=certificate", port: http}
       periodSeconds: 2
       timeoutSeconds: 2
       failureThreshold: 2

@@ -1,6 +1,6 @@
 {{- /*
 A Job with root's certificate. Takes "root" (the chart), "name", "container" (merged into the one
-below), "spec" (of the Job), and optionally "annotations", "secrets" by volume, and "pod".
+below), "spec" (of the Job), and optionally "annotations", "secrets" by volume, "pod" and "once".
 */ -}}
 {{- define "steno.rootJob" -}}
 {{- $secrets := deepCopy (.secrets | default dict) }}
@@ -26,8 +26,13 @@ below), "spec" (of the Job), and optionally "annotations", "secrets" by volume, 
 apiVersion: batch/v1
 kind: Job
 metadata:
+  {{- $stem := printf "%s-%s-" (trunc 43 .root.Release.Name | trimAll "-.") .name }}
+  {{- if .once }}
+  generateName: {{ $stem }}
+  {{- else }}
   # A Job cannot be changed, so another specification makes another Job.
-  name: {{ trunc 43 .root.Release.Name | trimAll "-." }}-{{ .name }}-{{ toJson $spec | sha256sum | trunc 8 }}
+  name: {{ $stem }}{{ toJson $spec | sha256sum | trunc 8 }}
+  {{- end }}
   labels:
     {{- toYaml $labels | nindent 4 }}
   {{- with .annotations }}
@@ -58,38 +63,4 @@ deleted. kubectl runs it beside the deletions, where it removes the surplus node
 {{- include "steno.rootJob" (dict "root" . "name" "finalize"
       "spec" (dict "backoffLimit" 1000) "pod" (dict "restartPolicy" "OnFailure")
       "container" (dict "args" (list "cluster" "finalize" (print "--host=" $host)))) }}
-{{- end }}
-
-{{- $restore := .Values.restore | default dict }}
-{{- if $restore.from }}
-{{- if not (or .Values.backup.secret .Values.backup.serviceAccount) }}
-{{- fail "restore.from needs backup.secret or backup.serviceAccount" }}
-{{- end }}
-{{- if and $restore.table $restore.database }}
-{{- fail "restore.table and restore.database exclude each other" }}
-{{- end }}
-{{- if and $restore.as (not (or $restore.table $restore.database)) }}
-{{- fail "restore.as needs restore.table or restore.database" }}
-{{- end }}
-{{- $args := list "restore" (print "--host=" $host) }}
-{{- range $flag := list "from" "at" "table" "database" "as" }}
-{{- with get $restore $flag }}{{ $args = append $args (printf "--%s=%s" $flag .) }}{{ end }}
-{{- end }}
-{{- $container := dict "args" $args
-      "resources" (fromYaml "{requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 2Gi}}") }}
-{{- $secrets := dict }}
-{{- $pod := dict }}
-{{- with .Values.backup.secret }}
-{{- $_ := set $container "envFrom" (list (dict "secretRef" (dict "name" .))) }}
-{{- end }}
-{{- with .Values.backup.serviceAccount }}{{ $_ := set $pod "serviceAccountName" . }}{{ end }}
-{{- with .Values.backup.encryptionSecret }}
-{{- $_ := set $secrets "encryption" . }}
-{{- $_ := set $container "env" (list (dict "name" "STENO_ENCRYPTION_KEY_FILE" "value" "/etc/steno/encryption/backup.key")) }}
-{{- end }}
-{{- /* The attempts span about twenty minutes, in which a new cluster can start. */}}
-{{- include "steno.rootJob" (dict "root" . "name" "restore" "spec" (dict "backoffLimit" 8)
-      "container" $container "secrets" $secrets "pod" $pod) }}
-{{- else if or $restore.at $restore.table $restore.database $restore.as }}
-{{- fail "the values below restore need restore.from" }}
 {{- end }}

@@ -55,27 +55,3 @@ spec:
     matchLabels:
       {{- include "steno.nodeLabels" . | nindent 6 }}
 {{- end }}
-{{- with $size := .Values.storage.enlargeTo }}
-{{- range $i := until (int $.Values.nodes) }}
----
-# Kubernetes does not let a StatefulSet change its template of claims, but it uses those that exist.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: data-{{ $.Release.Name }}-{{ $i }}
-  labels:
-    {{- include "steno.nodeLabels" $ | nindent 4 }}
-  annotations:
-    helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false
-    kustomize.toolkit.fluxcd.io/prune: disabled
-spec:
-  accessModes: [ReadWriteOnce]
-  {{- with $.Values.storage.className }}
-  storageClassName: {{ . }}
-  {{- end }}
-  resources:
-    requests:
-      storage: {{ $size }}
-{{- end }}
-{{- end }}

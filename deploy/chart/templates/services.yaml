@@ -45,19 +45,6 @@ spec:
   ports:
     - {name: nodes, port: 26257, targetPort: nodes}
 ---
-# For a decommissioned node that starts: this name resolves while the Job that removes nodes runs.
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ .Release.Name }}-removal
-  labels:
-    {{- include "steno.labels" . | nindent 4 }}
-spec:
-  clusterIP: None
-  selector:
-    {{- include "steno.labels" . | nindent 4 }}
-    app.kubernetes.io/component: scale-down
----
 # For clients: any node that is ready.
 apiVersion: v1
 kind: Service

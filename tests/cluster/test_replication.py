@@ -1184,9 +1184,12 @@ class ReplicationTest(unittest.TestCase):
         r.rows(root, "GRANT SELECT ON LARGE OBJECT 70000 TO porter; ALTER ROLE porter NOBYPASSRLS")
         self.assertIn("bypasses row security, unlike at the source", self.migrate(1, "--cutover"))
         r.rows(root, "ALTER ROLE porter BYPASSRLS")
-        r.rows(root, "ALTER ROLE newcomer LOGIN; ALTER LARGE OBJECT 70000 OWNER TO newcomer")
-        self.assertIn("role newcomer could still change large objects", self.migrate(1, "--cutover"))
-        r.rows(root, "ALTER ROLE newcomer NOLOGIN; ALTER LARGE OBJECT 70000 OWNER TO root")
+        r.rows(root, "ALTER ROLE newcomer LOGIN")
+        r.rows(self.steno, "CREATE ROLE newcomer")
+        for owner in ("root", "porter", "newcomer"):
+            r.rows(root, f"ALTER LARGE OBJECT 70000 OWNER TO {owner}")
+            self.assertIn(f"role {owner} could still change large objects", self.migrate(1, "--cutover"))
+        r.rows(root, "ALTER ROLE newcomer NOLOGIN; GRANT SELECT ON LARGE OBJECT 70000 TO porter")
         self.assertIn("Large objects copied: 1", self.migrate(0, "--cutover"))
 
     def test_migrate_notices_changes_in_steno(self) -> None:

@@ -24,6 +24,7 @@ CREATE FUNCTION log_ddl() RETURNS event_trigger LANGUAGE plpgsql SECURITY DEFINE
   AS 'BEGIN INSERT INTO public.log VALUES (tg_tag); END';
 CREATE EVENT TRIGGER log_ddl ON ddl_command_end WHEN TAG IN ('COMMENT') EXECUTE FUNCTION log_ddl()"""
 OBJECTS = "(SELECT oid, lo_get(oid) FROM pg_largeobject_metadata)"
+RENAMED = "SELECT proname FROM pg_proc WHERE proname ~ '^steno_migrate'"
 LEFTOVERS = """
 SELECT slot_name FROM pg_replication_slots WHERE database = current_database()
 UNION SELECT pubname FROM pg_publication
@@ -124,22 +125,36 @@ class FallBackTest(MigrationTest):
 
     def test_the_seal_refuses_large_objects(self) -> None:
         self.migrate(0)
-        self.migrate(0, "--cutover", "--fall-back")
-        before = r.contents(self.pg, OBJECTS)
-        for call in ("lo_put(70001, 0, 'lost')", "lo_create(0)", "lo_from_bytea(0, 'lost')",
-                     "lo_unlink(70001)", "lowrite(lo_open(70001, 131072), 'lost')"):
-            with self.subTest(call), self.assertRaises(psycopg2.errors.ReadOnlySqlTransaction):
-                r.rows(self.pg, f"BEGIN READ WRITE; SELECT {call}; COMMIT")
-        driver = self.hold(self.pg, "SET TRANSACTION READ WRITE")
-        blob = driver.lobject(70001, "rwb")
-        self.assertTrue(blob.read())
-        with self.assertRaisesRegex(psycopg2.Error, "has moved this database"):
-            blob.write(b"lost")
-        driver.close()
-        self.assertEqual(before, r.contents(self.pg, OBJECTS))
-        self.migrate(0, "--switch-back")
+        for left, flags in ((self.pg, ["--cutover", "--fall-back"]), (self.steno, ["--switch-back"])):
+            self.migrate(0, *flags)
+            before = r.contents(left, OBJECTS)
+            for call in ("lo_put(70001, 0, 'lost')", "lo_create(0)", "lo_from_bytea(0, 'lost')",
+                         "lo_unlink(70001)", "lowrite(lo_open(70001, 131072), 'lost')"):
+                with self.subTest(call), self.assertRaises(psycopg2.errors.ReadOnlySqlTransaction):
+                    r.rows(left, f"BEGIN READ WRITE; SELECT {call}; COMMIT")
+            driver = self.hold(left, "SET TRANSACTION READ WRITE")
+            blob = driver.lobject(70001, "rwb")
+            self.assertTrue(blob.read())
+            with self.assertRaisesRegex(psycopg2.Error, "has moved this database"):
+                blob.write(b"lost")
+            driver.close()
+            self.assertEqual(before, r.contents(left, OBJECTS))
         r.rows(self.pg, "SELECT lo_put(70001, 0, 'back')")
-        self.assertEqual([], r.rows(self.pg, "SELECT proname FROM pg_proc WHERE proname ~ '^steno_migrate'"))
+        self.assertEqual([], r.rows(self.pg, RENAMED))
+
+    def test_no_guards_where_a_dump_would_name_them(self) -> None:
+        self.migrate(0)
+        for change, undo in (("ALTER TABLE log ALTER line SET DEFAULT lo_create(0)",
+                              "ALTER TABLE log ALTER line DROP DEFAULT"),
+                             ("GRANT EXECUTE ON FUNCTION lo_import(text) TO PUBLIC",
+                              "REVOKE EXECUTE ON FUNCTION lo_import(text) FROM PUBLIC")):
+            r.rows(self.pg, change)
+            self.assertIn("role root could still change large objects", self.migrate(1, "--cutover"))
+            r.rows(self.pg, undo)
+        self.migrate(0, "--cutover")
+        self.assertTrue(r.rows(self.pg, RENAMED))
+        r.despite_seal(self.pg, "CALL steno_migrate_seal.remove_guards()")
+        self.assertEqual([], r.rows(self.pg, RENAMED))
 
     def test_settings_are_copied(self) -> None:
         r.rows(self.pg, f"""CREATE ROLE tenant LOGIN; ALTER ROLE tenant SET search_path = "A b", public;

@@ -30,8 +30,6 @@ absl::Status RecheckSource(const MigrateOptions& options, Database& source, Data
   ASSIGN_OR_RETURN(auto access, FindAccessProblems(source, options.from));
   ASSIGN_OR_RETURN(const auto unsealable, FindSealProblems(source));
   access.insert(access.end(), unsealable.begin(), unsealable.end());
-  ASSIGN_OR_RETURN(const auto writers, FindLargeObjectWriters(source));
-  access.insert(access.end(), writers.begin(), writers.end());
   PrintFindings("The source needs these changes:", access);
   if (access.empty()) return absl::OkStatus();
   return absl::FailedPreconditionError("the source is not ready for the cutover");

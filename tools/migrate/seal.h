@@ -3,7 +3,7 @@
 // default_transaction_read_only alone is not enough, because a role's settings override it, and
 // some drivers send BEGIN READ WRITE. So each table also gets a trigger that refuses writes.
 // Subscriptions fire no such trigger, so a sealed source can still follow Steno.
-// A superuser of PostgreSQL also puts guards before the functions that write large objects.
+// If the database has large objects, a superuser of PostgreSQL also guards their functions.
 #pragma once
 
 #include <string>
@@ -15,8 +15,6 @@ namespace steno::migrate {
 
 // Returns what would keep the role from sealing the database, or would write to it all the same.
 absl::StatusOr<std::vector<Finding>> FindSealProblems(Database& database);
-// Returns the roles whose writes of large objects a seal by this role could not refuse.
-absl::StatusOr<std::vector<Finding>> FindLargeObjectWriters(Database& source);
 // Runs in the session's open transaction. It replaces an earlier seal.
 absl::Status Seal(Database& database);
 // Ends the client sessions in the database, except this one and the process `spared`, and waits

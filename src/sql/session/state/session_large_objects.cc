@@ -33,6 +33,27 @@ bool SessionLargeObjects::SkipsPrivileges() const {
   return settings_.user().id == kRootRoleId || settings_.Show("lo_compat_privileges") == "on";
 }
 
+// The seal's triggers cannot cover large objects (tools/migrate/seal.h).
+Task<SqlStatus> SessionLargeObjects::CheckNotSealed() {
+  if (settings_.Show("steno_migrate.allow_writes") == "on") co_return SqlStatus();
+  const std::unique_ptr<kv::Txn> txn = services_.db->Begin({.label = "seal", .read_only = true});
+  std::string name = "steno_migrate_seal";
+  const auto seal = co_await Catalog::FindSchema(txn.get(), database_, std::move(name));
+  co_await txn->Rollback();
+  CO_RETURN_IF_ERROR(seal);
+  if (seal->has_value()) {
+    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await identity_.LoadRoles());
+    // Other roles may create schemas too.
+    const DescriptorId owner = (*seal)->owner;
+    if (roles->IsSuperuser(owner) || roles->OwnsPlace(owner, database_)) {
+      co_return errors::Make(sqlstate::kReadOnlySqlTransaction,
+                             "steno migrate has moved this database to another server");
+    }
+  }
+  is_unsealed_ = true;
+  co_return SqlStatus();
+}
+
 Task<SqlResult<LargeObject>> SessionLargeObjects::GetAllowed(uint32_t oid, Privileges wanted,
                                                              bool lock) {
   const LargeObjects store = Store();
@@ -242,6 +263,7 @@ Task<SqlResult<Datum>> SessionLargeObjects::Run(const LargeObjectCall* call) {
   const bool changes = ChangesLargeObject(function.op);
   if (changes && txn_.read_only())
     co_return errors::ReadOnlyTransaction(fmt::format("{}()", function.name));
+  if (changes && !is_unsealed_) CO_RETURN_IF_ERROR(co_await CheckNotSealed());
   Task<SqlResult<Datum>> work = function.op < LargeObjectOp::kClose
                                     ? RunOnOid(function.op, call)
                                     : RunOnDescriptor(function.op, call);

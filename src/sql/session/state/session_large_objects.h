@@ -28,6 +28,8 @@ class SessionLargeObjects {
 
   LargeObjects Store() { return {txn_.BeginKvIfNeeded(), database_}; }
   bool SkipsPrivileges() const;
+  // 25006 if steno migrate has sealed the database.
+  Task<SqlStatus> CheckNotSealed();
   // Returns the object if the user has these privileges. 42704, 42501.
   Task<SqlResult<LargeObject>> GetAllowed(uint32_t oid, Privileges wanted, bool lock);
   // Returns the OID, locked; for 0 a new one.
@@ -46,6 +48,7 @@ class SessionLargeObjects {
   Transaction& txn_;
   Identity& identity_;
   const DescriptorId database_;
+  bool is_unsealed_ = false;  // it stays true, because sealing ends all sessions
 };
 
 }  // namespace steno::sql

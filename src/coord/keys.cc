@@ -265,7 +265,8 @@ Keys::Keys(kv::Db* db, Hub* hub, RevisionHolder* holder, Executor* executor, Tas
       scope_(scope),
       memory_(memory),
       combiner_(executor, scope, kOrdersMax, [this](Orders* orders) { return Work(orders); }),
-      closings_(executor, scope, kOrdersMax, [this](auto* closings) { return Close(closings); }) {}
+      closings_(executor, scope, kOrdersMax, [this](auto* closings) { return Close(closings); }),
+      askers_(executor, scope, SIZE_MAX, [this](auto* askers) { return TellLast(askers); }) {}
 
 Task<KeysResult<TxnAnswer>> Keys::Ask(std::variant<TxnOp, LeaseEnd, LogRecord> what) {
   const Promise<KeysResult<TxnAnswer>> answer;
@@ -520,6 +521,7 @@ Task<kv::KvResult<bool>> Keys::Try(Orders* orders) {
                                             : KeyFacts{now->create_revision, now->mod_revision,
                                                        now->version, now->lease});
   }
+  hub_->Note(before.last);
   if (changes) hub_->NoteOwn(round.revisions.last);
   for (size_t i = 0; i < orders->size(); ++i) (*orders)[i].done(std::move(answers[i]));
   co_return true;
@@ -635,6 +637,12 @@ Task<KeysResult<Revisions>> Keys::Last() {
   if (!revisions.has_value()) co_return FromKvError(revisions.error());
   hub_->Note(revisions->last);
   co_return *revisions;
+}
+
+Task<int64_t> Keys::TellLast(std::vector<LastDone>* askers) {
+  const KeysResult<Revisions> last = co_await Last();
+  for (LastDone& done : *askers) done(last);
+  co_return 0;
 }
 
 }  // namespace steno::coord

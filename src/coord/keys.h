@@ -71,6 +71,9 @@ class Keys {
   Task<KeysResult<int64_t>> Append(std::string log, std::string payload);
 
   Task<KeysResult<Revisions>> Last();
+  // The same for many at once: they share a read that begins after this call.
+  using LastDone = absl::AnyInvocable<void(const KeysResult<Revisions>&)>;
+  void SubmitLast(LastDone done) { askers_.Add(std::move(done)); }
   // For a transaction that is to change keys as it commits: whether others who do so now will soon
   // have done, which this waits for. False: one of them has ended, and the range has yet to notice.
   Task<bool> WillHaveTurn() ABSL_LOCKS_EXCLUDED(mu_);
@@ -124,6 +127,7 @@ class Keys {
 
   Task<KeysResult<TxnAnswer>> Ask(std::variant<TxnOp, LeaseEnd, LogRecord> what);
   Task<int64_t> Work(Orders* orders);
+  Task<int64_t> TellLast(std::vector<LastDone>* askers);
   // One attempt for all; the error is that of the commit.
   Task<kv::KvResult<bool>> Try(Orders* orders);
   // As LockRevisions, but where the lock belongs to a node that has ended nobody waits for it: a
@@ -187,6 +191,7 @@ class Keys {
 
   Combiner<Order> combiner_;
   Combiner<Closing> closings_;
+  Combiner<LastDone> askers_;
 };
 
 // --- For who writes keys in a transaction of its own ---

@@ -62,6 +62,17 @@ class EtcdGatewayTest(unittest.TestCase):
         revision = int(answer["header"]["revision"])
         self.assertEqual([revision - 1, revision, revision], seen)
 
+    def test_lease_answers_have_the_last_revision(self):
+        here = self.connection
+        for path, fields in (("grant", {"TTL": 60, "ID": 77}), ("keepalive", {"ID": 77}),
+                             ("timetolive", {"ID": 77}), ("leases", {}), ("revoke", {"ID": 77})):
+            self.connection = here
+            last = self.post("kv/put", key=encoded("/revised"))["header"]["revision"]
+            self.connection = self.connect(2)
+            answer = self.post("lease/" + path, **fields)
+            revision = answer.get("result", answer)["header"].get("revision", 0)
+            self.assertGreaterEqual(int(revision), int(last), path)
+
     def test_a_burst_of_renewals_lets_no_other_lease_expire(self):
         lease = self.post("lease/grant", TTL=4)["ID"]
         self.connection.request("POST", "/v3/lease/keepalive",

@@ -54,6 +54,14 @@ inline absl::Status NoSuchMessage() {
   return absl::InternalError("grpc: error while reading the message");
 }
 
+// Fills the header alone, as of now.
+inline Task<absl::Status> FillNow(const Host* host, coord::Coordination* all, pb::Header* header) {
+  const auto last = co_await all->keys.Last();
+  if (!last.has_value()) co_return ToStatus(last.error());
+  host->Fill(last->last, header);
+  co_return absl::OkStatus();
+}
+
 // What a call is answered from.
 template <typename Request>
 struct Asked {

@@ -8,14 +8,6 @@
 namespace steno::etcd {
 namespace {
 
-// Fills the header alone, as of now.
-Task<absl::Status> FillNow(const Host* host, coord::Coordination* all, pb::Header* header) {
-  const auto last = co_await all->keys.Last();
-  if (!last.has_value()) co_return ToStatus(last.error());
-  host->Fill(last->last, header);
-  co_return absl::OkStatus();
-}
-
 // --- KV ---
 
 // Transactions of one operation answer by what that gives.
@@ -89,8 +81,7 @@ void AddKv(Host* host, h2::Server* server) {
       [host](Asked<pb::ForgetRequest> asked, pb::ForgetAnswer* out) -> Task<absl::Status> {
         const auto done = co_await asked.all->keys.Compact(asked.request.revision());
         if (!done.has_value()) co_return ToStatus(done.error());
-        host->Fill(asked.all->hub.last(), out->mutable_header());
-        co_return absl::OkStatus();
+        co_return co_await FillNow(host, asked.all, out->mutable_header());
       });
 }
 

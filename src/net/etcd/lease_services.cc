@@ -55,15 +55,25 @@ class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
         self->call_->Finish(ToStatus(renewed.error()));
         return self->Settle(1);
       }
-      pb::RenewAnswer answer;
-      self->host_->Fill(all->hub.last(), answer.mutable_header());
-      answer.set_id(id);
       // One that has ended has 0, and is no error.
-      if (renewed->has_value()) answer.set_ttl((*renewed)->ttl_ms / 1000);
-      self->call_->Send(answer.SerializeAsString());
-      self->Settle(1);
+      const int64_t ttl = renewed->has_value() ? (*renewed)->ttl_ms / 1000 : 0;
+      // After the renewal, which must not wait for a long commit of keys.
+      all->keys.SubmitLast([self, id, ttl](const auto& last) { self->Answer(id, ttl, last); });
     });
     return true;
+  }
+
+  void Answer(int64_t id, int64_t ttl, const coord::KeysResult<coord::Revisions>& last) {
+    if (last.has_value()) {
+      pb::RenewAnswer answer;
+      host_->Fill(last->last, answer.mutable_header());
+      answer.set_id(id);
+      answer.set_ttl(ttl);
+      call_->Send(answer.SerializeAsString());
+    } else {
+      call_->Finish(ToStatus(last.error()));
+    }
+    Settle(1);
   }
 
   // So many were answered; 0: the client has said all.
@@ -92,9 +102,11 @@ class RenewalStream : public std::enable_shared_from_this<RenewalStream> {
 Task<absl::Status> Grant(const Host* host, Asked<pb::GrantRequest> asked, pb::GrantAnswer* out) {
   constexpr int64_t kTooMany = coord::kTtlMsMax / 1000 + 1;
   const int64_t ttl = std::clamp(asked.request.ttl(), kTtlMin, kTooMany);
+  // First, so that its failure leaves no lease behind.
+  const absl::Status filled = co_await FillNow(host, asked.all, out->mutable_header());
+  if (!filled.ok()) co_return filled;
   const auto lease = co_await asked.all->leases.Grant(asked.request.id(), ttl * 1000);
   if (!lease.has_value()) co_return ToStatus(lease.error());
-  host->Fill(asked.all->hub.last(), out->mutable_header());
   out->set_id(lease->id);
   out->set_ttl(lease->ttl_ms / 1000);
   co_return absl::OkStatus();
@@ -111,7 +123,8 @@ Task<absl::Status> Revoke(const Host* host, Asked<pb::RevokeRequest> asked, pb::
 Task<absl::Status> Show(const Host* host, Asked<pb::LeaseQuestion> asked, pb::LeaseState* out) {
   const auto shown = co_await asked.all->leases.Show(asked.request.id(), asked.request.with_keys());
   if (!shown.has_value()) co_return ToStatus(shown.error());
-  host->Fill(asked.all->hub.last(), out->mutable_header());
+  const absl::Status filled = co_await FillNow(host, asked.all, out->mutable_header());
+  if (!filled.ok()) co_return filled;
   out->set_id(asked.request.id());
   out->set_ttl(-1);
   if (!shown->has_value()) co_return absl::OkStatus();
@@ -124,9 +137,8 @@ Task<absl::Status> Show(const Host* host, Asked<pb::LeaseQuestion> asked, pb::Le
 Task<absl::Status> List(const Host* host, Asked<pb::ListLeases> asked, pb::LeaseList* out) {
   const auto leases = co_await asked.all->leases.List();
   if (!leases.has_value()) co_return ToStatus(leases.error());
-  host->Fill(asked.all->hub.last(), out->mutable_header());
   for (const int64_t lease : *leases) out->add_leases()->set_id(lease);
-  co_return absl::OkStatus();
+  co_return co_await FillNow(host, asked.all, out->mutable_header());
 }
 
 }  // namespace

@@ -9,6 +9,7 @@ import typing
 import unittest
 
 import psycopg2
+import psycopg2.errors
 
 from harness import cluster as c
 from harness import replication as r
@@ -61,6 +62,23 @@ class ReplicationKillTest(unittest.TestCase):
     def wait_for_progress(self, source: str, target: str) -> None:
         goal = self.ask(source, "SELECT count(*) FROM pgbench_history")[0] + PROGRESS
         c.wait_until(lambda: self.transactions_at(target) >= goal, r.WAIT_S, "progress of the subscriber")
+
+    def test_a_new_publication_reports_that_it_may_miss_writers(self) -> None:
+        self.cluster.sql("CREATE TABLE single (a int PRIMARY KEY) WITH (num_replicas = 1);"
+                         "CREATE PUBLICATION p FOR TABLE single")
+        self.cluster.sql("SELECT pg_create_logical_replication_slot('s', 'pgoutput')")
+
+        def holders() -> str:
+            return self.cluster.sql("SHOW RANGES FROM TABLE single").split("|")[-1].strip("{}")
+
+        c.wait_until(lambda: holders().isdigit(), r.WAIT_S, "one replica")
+        c.wait_until(self.cluster.whole, r.WAIT_S, "all replicas exist")
+        self.cluster.node(int(holders())).kill()
+        other = self.cluster.alive()[0]
+        self.ask(other.url, "SELECT count(*) FROM pg_publication")
+        with self.assertRaises(psycopg2.errors.StatementCompletionUnknown):
+            r.rows(other.url, "ALTER PUBLICATION p SET (publish = 'insert')", "-c statement_timeout=3s")
+        self.assertEqual([(False,)], r.rows(other.url, "SELECT pubupdate FROM pg_publication"))
 
     def test_out(self) -> None:
         r.init_pgbench(self.steno())

@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "base/log.h"
 #include "kv/api/keys.h"
 #include "sql/catalog/replication/publications.h"
 #include "sql/catalog/replication/replication_records.h"
@@ -16,11 +15,6 @@
 
 namespace steno::sql {
 namespace {
-
-void WarnNotClosed(const SqlError& error) {
-  LOG_WARN("replication: open transactions may be streamed under the old publications error={}",
-           error.message);
-}
 
 // Returns the catalog with all tables that a commit in the closed time can have written.
 Task<SqlResult<std::shared_ptr<const CatalogSnapshot>>> CloseCatalog(ReplicationEnv env) {
@@ -165,20 +159,25 @@ Task<SqlResult<uint64_t>> SafeStartPosition(ReplicationEnv env, DescriptorId dat
   co_return position;
 }
 
-bool ChangesPublications(const kv::Txn& txn) {
-  return txn.HasBufferedWriteIn(
-      {kv::keys::Access(kPublicationsKind, 0), kv::keys::Access(kPublicationsKind, UINT32_MAX)});
+std::set<DescriptorId> DatabasesWithPublicationsIn(const std::set<kv::Key>& keys) {
+  std::set<DescriptorId> databases;
+  for (const kv::Key& key : keys) {
+    char kind = 0;
+    uint64_t id = 0;
+    if (kv::keys::DecodeAccess(key, &kind, &id) && kind == kPublicationsKind) {
+      databases.insert(static_cast<DescriptorId>(id));
+    }
+  }
+  return databases;
 }
 
-Task<void> CloseAfterPublishing(ReplicationEnv env) {
-  const auto records = co_await ReadReplicationRecords(env.db);
-  if (!records.has_value()) co_return WarnNotClosed(records.error());
-  std::set<DescriptorId> databases;
-  for (const Slot& slot : records->slots) {
-    if (slot.lost || !databases.insert(slot.database).second) continue;
-    const SqlStatus closed = co_await ClosePastOfDatabase(env, slot.database);
-    if (!closed.has_value()) WarnNotClosed(closed.error());
+Task<SqlStatus> CloseAfterPublishing(ReplicationEnv env, std::set<DescriptorId> databases) {
+  CO_ASSIGN_OR_RETURN(const ReplicationRecords records, co_await ReadReplicationRecords(env.db));
+  for (const Slot& slot : records.slots) {
+    if (slot.lost || databases.erase(slot.database) == 0) continue;
+    CO_RETURN_IF_ERROR(co_await ClosePastOfDatabase(env, slot.database));
   }
+  co_return SqlStatus();
 }
 
 }  // namespace steno::sql

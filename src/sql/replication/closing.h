@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "sql/replication/environment.h"
@@ -25,9 +26,9 @@ Task<SqlStatus> ClosePastOfSlots(ReplicationEnv env, DescriptorId own_database);
 // has to be closed is unavailable, one that all slots have passed.
 Task<SqlResult<uint64_t>> SafeStartPosition(ReplicationEnv env, DescriptorId database);
 
-bool ChangesPublications(const kv::Txn& txn);
-// Closes the databases that have slots, after such a transaction has committed. It is too late to
-// fail the transaction, so an error is logged.
-Task<void> CloseAfterPublishing(ReplicationEnv env);
+// Returns the databases whose publications are among the catalog keys.
+std::set<DescriptorId> DatabasesWithPublicationsIn(const std::set<kv::Key>& keys);
+// Closes those of them that have slots, after a change of their publications has committed.
+Task<SqlStatus> CloseAfterPublishing(ReplicationEnv env, std::set<DescriptorId> databases);
 
 }  // namespace steno::sql

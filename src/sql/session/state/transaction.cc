@@ -82,6 +82,21 @@ SqlError Named(SqlError error, kv::Error failure, const Settings& settings, Cata
   return catalog->WithNames(std::move(error), failure);
 }
 
+// Success tells the client that every later commit is streamed under the new publications.
+Task<SqlStatus> ApplyPublications(const SessionServices* services,
+                                  std::set<DescriptorId> databases) {
+  if (databases.empty()) co_return SqlStatus();
+  Task<SqlStatus> close = CloseAfterPublishing(ReplicationEnvOf(*services), std::move(databases));
+  const std::optional<SqlStatus> closed =
+      co_await AwaitApart(services->scope, std::move(close), {.grace_ns = kWriteGraceNs});
+  if (closed.has_value() && closed->has_value()) co_return SqlStatus();
+  co_return errors::Make(sqlstate::kStatementCompletionUnknown,
+                         "the transaction has committed, but open transactions may still be "
+                         "streamed under the old publications")
+      .WithDetail(closed.has_value() ? closed->error().message : "The wait was interrupted.")
+      .WithHint("Once the published tables are available, call pg_current_wal_lsn().");
+}
+
 }  // namespace
 
 void Transaction::Enter(int64_t now_micros) {
@@ -285,14 +300,9 @@ Task<void> Transaction::DropUnusedKv() {
 Task<kv::KvResult<kv::Timestamp>> Transaction::CommitKv() {
   const bool waits = settings_->strict() && !reads_past();
   if (waits) services_->db->AnnounceClock();
-  const bool publishes = changes_.changed && ChangesPublications(*kv_);
   kv::KvResult<kv::Timestamp> committed = co_await kv_->Commit();
   if (committed.has_value()) {
     parts_.temporary->Commit();
-    if (publishes) {
-      co_await AwaitApart(services_->scope, CloseAfterPublishing(ReplicationEnvOf(*services_)),
-                          {.grace_ns = kWriteGraceNs});
-    }
     if (waits) co_await services_->db->AwaitClocksPast(*committed);
   } else if (NeedsPresent(is_stale_, committed.error().kind)) {
     needs_present_ = true;
@@ -355,7 +365,8 @@ Task<SqlStatus> Transaction::Commit() {
       co_await ShareStatistics(std::move(gathered), services_, parts_.temporary);
     if (announces) co_await services_->cluster_view->AnnounceBuiltinPrivileges(*committed);
     co_await parts_.hooks->AfterEnd(/*committed=*/true);
-    co_return SqlStatus();
+    if (changed.empty()) co_return SqlStatus();
+    co_return co_await ApplyPublications(services_, DatabasesWithPublicationsIn(changed));
   }
   const kv::Error error = committed.error();
   if (monitor::Monitor* const monitor = services_->cluster_view->monitor()) {

@@ -106,7 +106,7 @@ absl::StatusOr<std::string> AlterThisDatabase(Database& database) {
   return database.Value("SELECT 'ALTER DATABASE ' || quote_ident(current_database())");
 }
 
-// Steno refuses writes of large objects itself while the seal's schema exists.
+// Steno refuses writes of large objects itself while the database is sealed.
 absl::StatusOr<bool> IsStenoEnd(Database& database) {
   ASSIGN_OR_RETURN(const std::string steno, database.Value("SELECT version() LIKE '%Steno%'"));
   return steno == "t";

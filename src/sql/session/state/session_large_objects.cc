@@ -6,6 +6,7 @@
 
 #include "sql/catalog/access/asked_privileges.h"
 #include "sql/catalog/access/database_owner.h"
+#include "sql/catalog/access/initial_settings.h"
 #include "sql/catalog/catalog.h"
 #include "sql/types/errors.h"
 
@@ -27,6 +28,18 @@ SqlResult<int64_t> SeekTarget(int64_t base, int64_t offset) {
   return errors::InvalidParameterValue(fmt::format("invalid large object seek target: {}", target));
 }
 
+// The schema alone is no seal: a dump creates it before it loads the large objects.
+Task<SqlResult<bool>> IsSealedDatabase(kv::Txn* txn, DescriptorId database) {
+  CO_ASSIGN_OR_RETURN(const InitialSettings initial,
+                      co_await LoadInitialSettings(txn, /*to_change=*/false));
+  InitialSettings::Values values = initial.For(/*role=*/0, database);
+  if (values["default_transaction_read_only"] != "on") co_return false;
+  std::string name = "steno_migrate_seal";
+  CO_ASSIGN_OR_RETURN(const auto seal,
+                      co_await Catalog::FindSchema(txn, database, std::move(name)));
+  co_return seal.has_value();
+}
+
 }  // namespace
 
 bool SessionLargeObjects::SkipsPrivileges() const {
@@ -37,18 +50,12 @@ bool SessionLargeObjects::SkipsPrivileges() const {
 Task<SqlStatus> SessionLargeObjects::CheckNotSealed() {
   if (settings_.Show("steno_migrate.allow_writes") == "on") co_return SqlStatus();
   const std::unique_ptr<kv::Txn> txn = services_.db->Begin({.label = "seal", .read_only = true});
-  std::string name = "steno_migrate_seal";
-  const auto seal = co_await Catalog::FindSchema(txn.get(), database_, std::move(name));
+  const SqlResult<bool> is_sealed = co_await IsSealedDatabase(txn.get(), database_);
   co_await txn->Rollback();
-  CO_RETURN_IF_ERROR(seal);
-  if (seal->has_value()) {
-    CO_ASSIGN_OR_RETURN(const RolesPtr roles, co_await identity_.LoadRoles());
-    // Other roles may create schemas too.
-    const DescriptorId owner = (*seal)->owner;
-    if (roles->IsSuperuser(owner) || roles->OwnsPlace(owner, database_)) {
-      co_return errors::Make(sqlstate::kReadOnlySqlTransaction,
-                             "steno migrate has moved this database to another server");
-    }
+  CO_RETURN_IF_ERROR(is_sealed);
+  if (*is_sealed) {
+    co_return errors::Make(sqlstate::kReadOnlySqlTransaction,
+                           "steno migrate has moved this database to another server");
   }
   is_unsealed_ = true;
   co_return SqlStatus();

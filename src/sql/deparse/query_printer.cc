@@ -254,10 +254,7 @@ void QueryPrinter::Rows(const ast::Values& values) {
     bool first = true;
     for (const ExprPtr& value : rows->second[i]) {
       if (!std::exchange(first, false)) out_ += ',';
-      const size_t start = out_.size();
-      Typed(value, false);
-      // A bare t.* would be read back as its columns. Its type, for a cast, is not known here.
-      if (out_.ends_with(".*")) out_.insert(start, "COALESCE(").append(")");
+      log_.IsWholeRow(*value) ? PrintField(*value) : Typed(value, false);
     }
     out_ += ')';
   }

@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "sql/exec/exec.h"
+#include "sql/expr/collate.h"
 #include "sql/expr/function.h"
 #include "sql/expr/functions/pattern_calls.h"
 #include "sql/types/row_codec.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/vector/vector_types.h"
 
 namespace steno::sql {
@@ -30,6 +32,7 @@ constexpr size_t kPortableValueBytesMax = 256 << 10;
 
 const FunctionDef* FindBySignature(std::string_view name, bool is_operator,
                                    const std::vector<TypeId>& params) {
+  if (std::ranges::count(params, kAnyCollatedText) == 2) return FindCollatedOperator(name);
   for (const FunctionDef* function : is_operator ? FindOperators(name) : FindFunctions(name)) {
     if (function->params == params) return function;
   }
@@ -154,6 +157,8 @@ bool IsPortable(TypeId type) {
   static constexpr std::array kTypes = {
       kBool,   kInt2,  kInt4, kInt8, kFloat4, kFloat8,    kNumeric,     kText,     kVarchar,
       kBpchar, kBytea, kUuid, kDate, kTime,   kTimestamp, kTimestampTz, kInterval, kJsonb};
+  // The rules of a language depend on the node's version of ICU.
+  if (CollationOf(type) == kCCollation || type == kAnyCollatedText) type = Uncollated(type);
   if (IsOwnType(type) || IsCollated(type)) return false;
   if (IsOfVectors(type)) return true;
   return std::ranges::any_of(kTypes,

@@ -6,6 +6,7 @@
 
 #include "sql/expr/function.h"
 #include "sql/optimizer/restrictions.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -133,7 +134,12 @@ std::vector<EqualTerms> GroupEqualities(const ExprList& equalities,
 }
 
 ExprPtr MakeEquality(const ExprPtr& a, const ExprPtr& b) {
+  const auto plain = [](TypeId type) {
+    return ComparesBytes(CollationOf(type)) ? Uncollated(type) : type;
+  };
   const FunctionDef* equal = FindOperatorExact("=", a->type.id, b->type.id);
+  // A text under "C" has the usual equality.
+  if (equal == nullptr) equal = FindOperatorExact("=", plain(a->type.id), plain(b->type.id));
   return equal == nullptr ? nullptr : MakeFunction(equal, Type{TypeId::kBool}, {a, b});
 }
 

@@ -46,7 +46,8 @@ bool HoldsForAll(const Expr& condition, const Expr& needed) {
   const TypeId compared = condition.args[0]->type.id;
   if (compared != column.type.id && IsCollated(compared)) return false;
   return std::all_of(condition.args.begin() + 1, condition.args.end(), [&](const ExprPtr& value) {
-    return IsConstant(*value) && value->type.id == column.type.id &&
+    return IsConstant(*value) && SameKeys(value->type.id, column.type.id) &&
+           Uncollated(value->type.id) == Uncollated(column.type.id) &&
            HoldsAt(needed, column, value->value);
   });
 }

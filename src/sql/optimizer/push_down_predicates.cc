@@ -11,7 +11,6 @@
 #include "sql/optimizer/rules.h"
 #include "sql/plan/substitution.h"
 #include "sql/types/identical.h"
-#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -236,9 +235,7 @@ IdSet Without(const std::vector<ColumnId>& ids, const std::vector<ColumnId>& rem
 // Whether the condition may accept only some of the rows with equal keys, such as 1.0 and 1.00.
 bool SplitsGroups(const Expr& condition) {
   const auto has_variants = [](const Expr& e) {
-    if (e.kind != ExprKind::kColumn || IsEnum(e.type.id)) return false;
-    if (IsCollated(e.type.id) && !IsDeterministic(CollationOf(e.type.id))) return true;
-    return !EqualityIsIdentity(Uncollated(e.type));
+    return e.kind == ExprKind::kColumn && !IsEnum(e.type.id) && !EqualityIsIdentity(e.type);
   };
   return AnyNode(condition, has_variants) && !TreatsEqualValuesAlike(condition);
 }

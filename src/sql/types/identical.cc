@@ -5,6 +5,7 @@
 
 #include "sql/types/compare.h"
 #include "sql/types/numeric/numeric.h"
+#include "sql/types/text/collation.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -46,6 +47,7 @@ bool AreIdentical(const Datum& a, const Datum& b) {
 }
 
 bool EqualityIsIdentity(Type type) {
+  if (IsDeterministic(CollationOf(type.id))) type = Uncollated(type);
   switch (type.id) {
     case TypeId::kBool:
     case TypeId::kInt2:

@@ -461,7 +461,7 @@ SqlResult<TablePtr> CatalogView::FindPrunable(DescriptorId id) {
 
 SqlResult<Relation> CatalogView::FindRelation(DescriptorId id) {
   if (TypePtr domain = BuiltinDomain(id)) return Relation(std::move(domain));
-  if (const VirtualTable* found = FindVirtualTable(id)) return Relation(DescriptorOf(*found));
+  if (const VirtualTable* found = FindVirtualTable(id)) return Relation(DescriptorToBind(*found));
   if (std::optional<Relation> found = FindStenoRelation(id)) return *std::move(found);
   const auto it = by_id_.find(id);
   if (it == by_id_.end()) {

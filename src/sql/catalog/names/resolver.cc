@@ -69,7 +69,7 @@ SchemaEntry BuiltInEntry(NameKind kind, std::string_view schema, std::string_vie
   const VirtualTable* const table =
       FindVirtualTable(in_catalog ? kPgCatalogId : kInformationSchemaId, key);
   if (table == nullptr) return {};
-  return SchemaEntry::Of(DescriptorOf(*table), EntryState::kBuiltIn);
+  return SchemaEntry::Of(DescriptorToBind(*table), EntryState::kBuiltIn);
 }
 
 }  // namespace

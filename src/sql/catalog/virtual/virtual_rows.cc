@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "sql/catalog/snapshot/snapshot_memo.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -67,7 +68,10 @@ bool VirtualRows::CanLookUp(TypeId column, TypeId value) {
   const auto is_number = [](TypeId type) {
     return type == TypeId::kOid || IsReg(type) || IsInteger(type);
   };
-  const auto is_text = [](TypeId type) { return type == TypeId::kName || type == TypeId::kText; };
+  const auto is_text = [](TypeId type) {
+    return type == TypeId::kName ||
+           (Uncollated(type) == TypeId::kText && ComparesBytes(CollationOf(type)));
+  };
   return (is_number(column) && is_number(value)) || (is_text(column) && is_text(value));
 }
 

@@ -15,6 +15,7 @@
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/server_view.h"
 #include "sql/types/numeric/numeric.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -24,6 +25,7 @@ struct Registered {
   Filler filler = nullptr;
   std::vector<bool> never_null;
   TablePtr descriptor;
+  TablePtr in_language;  // for a database that sorts by one
 };
 
 class VirtualTables {
@@ -69,7 +71,13 @@ class VirtualTables {
         if (f.schema == schema && f.table == columns.table) entry->filler = f.fill;
       }
     }
-    entry->descriptor = MakeDescriptor(*entry);
+    entry->descriptor = MakeDescriptor(*entry, Collation::kDefault);
+    // The views of pg_catalog have most of their texts from functions, and so have the default.
+    constexpr DescriptorId kFirstViewOid = 12000;
+    const bool is_view_of_functions =
+        schema_id == kStenoSchemaId || (schema_id == kPgCatalogId && columns.oid >= kFirstViewOid);
+    entry->in_language =
+        is_view_of_functions ? entry->descriptor : MakeDescriptor(*entry, kCCollation);
     if (schema_id != kStenoSchemaId) all_.push_back(&entry->table);
     by_name_[{schema_id, entry->table.name}] = &entry->table;
     by_id_[columns.oid] = std::move(entry);
@@ -94,7 +102,7 @@ class VirtualTables {
     }
   }
 
-  static TablePtr MakeDescriptor(const Registered& entry) {
+  static TablePtr MakeDescriptor(const Registered& entry, Collation of_texts) {
     auto table = std::make_shared<TableDescriptor>();
     table->id = entry.table.id;
     table->schema_id = entry.table.schema_id;
@@ -105,7 +113,7 @@ class VirtualTables {
       ColumnDescriptor column;
       column.id = static_cast<uint32_t>(i + 1);
       column.name = std::string(c.name);
-      column.type = Type{c.type};
+      column.type = Type{IsCollatable(c.type) ? WithCollation(c.type, of_texts) : c.type};
       column.not_null = entry.never_null[i];
       table->columns.push_back(std::move(column));
     }
@@ -208,6 +216,11 @@ uint16_t ServerTopicsOf(DescriptorId id) {
 
 TablePtr DescriptorOf(const VirtualTable& table) {
   return VirtualTables::Get().Find(table.id)->descriptor;
+}
+
+TablePtr DescriptorToBind(const VirtualTable& table) {
+  const Registered& entry = *VirtualTables::Get().Find(table.id);
+  return CurrentTextRules().sorts_by_language() ? entry.in_language : entry.descriptor;
 }
 
 std::vector<Row> FillVirtualTable(const VirtualTable& table, const VirtualContext& context) {

@@ -51,6 +51,9 @@ std::span<const VirtualTable* const> AllVirtualTables();
 const VirtualTable* FindVirtualTable(DescriptorId id);
 const VirtualTable* FindVirtualTable(DescriptorId schema_id, std::string_view name);
 TablePtr DescriptorOf(const VirtualTable& table);
+// The same for the current statement: as in PostgreSQL, the catalog's texts sort by bytes in any
+// database.
+TablePtr DescriptorToBind(const VirtualTable& table);
 // What it shows of the cluster's nodes (expr/server_view.h); also of an id that is none of these.
 uint16_t ServerTopicsOf(DescriptorId id);
 // Whether the table shows VirtualContext::last_values.

@@ -9,6 +9,8 @@
 #include "sql/catalog/rows/partition_bounds.h"
 #include "sql/catalog/rows/partition_hash.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/parser/ast_print.h"
+#include "sql/parser/parser.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
@@ -59,16 +61,32 @@ SqlResult<uint32_t> KeyColumnFor(const ast::Expr& expr, TableDescriptor* table,
   return table->columns.back().id;
 }
 
-// Whether the collation and operator class, if any, order as the type does by itself.
-// Only ranges depend on the order of texts.
-bool HasDefaultOrder(const ast::IndexElement& element, TypeId type, bool has_ranges) {
-  const auto is_like_column = [&](const std::string& name) {
-    const bool is_c = name == "C" || name == "POSIX";
-    const Collation rules = is_c ? RulesOfKeys(kCCollation) : Collation::kDefault;
-    return (is_c || name == "default") && (!has_ranges || rules == RulesOfKeys(CollationOf(type)));
-  };
+// Whether the element asks for bytes or the default, and its type has the other order.
+bool ChangesOrder(const ast::IndexElement& element, TypeId type) {
+  if (element.collation.empty() || !IsCollatable(type)) return false;
+  const bool is_default = element.collation.back() == "default";
+  return RulesOfKeys(is_default ? Collation::kDefault : kCCollation) !=
+         RulesOfKeys(CollationOf(type));
+}
+
+// Returns the id of a hidden column that has the element's value under its collation. `plain_id`
+// is the column that KeyColumnFor has returned for that value.
+SqlResult<uint32_t> CollatedKeyColumnFor(const ast::IndexElement& element, uint32_t plain_id,
+                                         TableDescriptor* table, const SchemaContext& context) {
+  if (element.expr->kind != ast::ExprKind::kColumnRef)
+    table->columns.erase(table->columns.begin() + table->OrdinalOf(plain_id));
+  ast::CollateExpr collate;
+  collate.collation = element.collation;
+  ASSIGN_OR_RETURN(collate.operand, ParseExpression(ToSql(*element.expr), TextOrigin::kInternal));
+  return KeyColumnFor(collate, table, context);
+}
+
+// Whether the collation and operator class, if any, are among those that a key can have.
+bool HasDefaultOrder(const ast::IndexElement& element, TypeId type) {
+  constexpr std::string_view kKnown[] = {"C", "POSIX", "default"};
   const bool collation =
-      element.collation.empty() || (IsCollatable(type) && is_like_column(element.collation.back()));
+      element.collation.empty() ||
+      (IsCollatable(type) && std::ranges::count(kKnown, element.collation.back()) > 0);
   return collation &&
          (element.operator_class.empty() ||
           element.operator_class.back() == fmt::format("{}_ops", GetType(Uncollated(type)).name));
@@ -152,19 +170,22 @@ SqlStatus SetPartitionKey(const ast::CreateTableStatement& create, TableDescript
   }
   table->partitioning = {.strategy = by.strategy[0], .column_ids = {}, .partitions = {}};
   for (const ast::IndexElement& element : by.elements) {
-    ASSIGN_OR_RETURN(const uint32_t id, KeyColumnFor(*element.expr, table, context));
+    ASSIGN_OR_RETURN(uint32_t id, KeyColumnFor(*element.expr, table, context));
     const ColumnDescriptor& column = table->columns[static_cast<size_t>(table->OrdinalOf(id))];
     RETURN_IF_ERROR(CheckKeyType(column));
     // Stored bounds would be out of order with another version of the rules.
     const bool by_rules = IsCollated(column.type.id) && !ComparesBytes(CollationOf(column.type.id));
     const bool hashes_bytes = by.strategy == "hash" && element.collation.empty() &&
                               IsDeterministic(CollationOf(column.type.id));
-    if ((by_rules && !hashes_bytes) ||
-        !HasDefaultOrder(element, column.type.id, by.strategy == "range")) {
+    if ((by_rules && !hashes_bytes) || !HasDefaultOrder(element, column.type.id)) {
       return Unsupported("a collation or operator class in a partition key");
     }
     if (by.strategy == "hash" && !HasPartitionHash(Uncollated(column.type.id))) {
       return Unsupported("hash partitioning by type " + FormatType(column.type.id));
+    }
+    // Only ranges depend on the order of texts.
+    if (by.strategy == "range" && ChangesOrder(element, column.type.id)) {
+      ASSIGN_OR_RETURN(id, CollatedKeyColumnFor(element, id, table, context));
     }
     table->partitioning.column_ids.push_back(id);
   }

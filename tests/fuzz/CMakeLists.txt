@@ -24,6 +24,7 @@ steno_fuzz(plpgsql_fuzz steno_plpgsql)
 steno_fuzz(raft_log_fuzz steno_storage)
 steno_fuzz(scram_fuzz steno_auth)
 steno_fuzz(token_fuzz steno_auth_rules)
+steno_fuzz(tree_fuzz steno_catalog steno_parser)
 steno_fuzz(value_fuzz steno_types)
 
 steno_fuzz(function_fuzz steno_expr)

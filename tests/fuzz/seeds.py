@@ -51,6 +51,7 @@ def main():
     for path in sorted((ROOT / "sql" / "slt").glob("*.slt")):
         statements.update(block.sql for block in logic_file.parse(path.read_text()))
     write(target / "parser_fuzz", (sql.encode() for sql in statements))
+    write(target / "tree_fuzz", (sql.encode() for sql in statements))
 
     literals = set()
     for sql in statements:

@@ -32,6 +32,7 @@
 #include "server/services/backup_scheduler.h"
 #include "server/services/restore_attempts.h"
 #include "server/services/restored_catalog.h"
+#include "sql/binder/upgrade/upgrade_definition.h"
 #include "sql/catalog/access/log_access.h"
 #include "sql/catalog/bootstrap.h"
 #include "sql/catalog/catalog.h"
@@ -244,7 +245,10 @@ Task<absl::Status> UpgradeRestoredCatalog(kv::Txn* txn, ClusterFormat of_backup,
   if (*of_cluster < of_backup) {
     co_return absl::FailedPreconditionError("the cluster was finalized meanwhile: run it again");
   }
-  const sql::CatalogUpgrade upgrade{.from = of_backup, .to = *of_cluster, .restored_names = names};
+  const sql::CatalogUpgrade upgrade{.from = of_backup,
+                                    .to = *of_cluster,
+                                    .restored_names = names,
+                                    .convert = sql::UpgradeDefinitions};
   const auto upgraded = co_await sql::RunUpgradeSteps(txn, upgrade);
   co_return upgraded.has_value() ? absl::OkStatus() : ToStatus(upgraded.error());
 }

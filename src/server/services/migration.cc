@@ -10,6 +10,7 @@
 #include "kv/api/cluster_formats.h"
 #include "kv/api/txn_retries.h"
 #include "kv/store/messenger.h"
+#include "sql/binder/upgrade/upgrade_definition.h"
 #include "sql/catalog/upgrade/steps.h"
 
 namespace steno::server {
@@ -56,7 +57,7 @@ Task<void> Migration::Run(kv::Db* db, const store::Messenger* messenger) {
       continue;
     }
     std::function<Task<kv::KvResult<bool>>(kv::Txn*)> raise =
-        std::bind_front(sql::RaiseFormatIfBelow, kOldestServedFormat);
+        std::bind_front(sql::RaiseFormatIfBelow, kOldestServedFormat, sql::UpgradeDefinitions);
     const kv::TxnOptions options{.label = "migration"};
     const kv::KvResult<bool> raised =
         co_await kv::RunInTxn<bool>(db, options, {.repeats_ambiguous = true}, std::move(raise));

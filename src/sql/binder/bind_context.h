@@ -21,7 +21,7 @@
 
 namespace steno::sql {
 
-struct NameLog;       // name_log.h
+class ResolutionLog;  // stored/lookups.h
 struct QueryLog;      // query_log.h
 class VariableNames;  // variables.h
 
@@ -40,8 +40,6 @@ struct SubqueryPlace {
   ExprBinder* binder = nullptr;
 };
 
-struct FieldSearch;  // stored/field_search.h
-
 // How the SQL that is being bound relates to the catalog.
 struct TextMode {
   enum class Purpose : uint8_t {
@@ -49,11 +47,16 @@ struct TextMode {
     kDefine,     // an expression that is about to be stored
     kRun,        // a stored expression, which is evaluated
     kInspect,    // stored SQL that is only examined or shown
-    kRewrite,    // a stored expression that is stored again: casts of ARRAY[..] stay where they are
+    kRewrite,    // the same, but the casts of ARRAY[..] in old text stay where they are
   };
   Purpose purpose = Purpose::kStatement;
   // Varies by node, since a statement can include stored SQL: see ast::Expr::is_stored.
   bool in_stored_text = false;
+  // Likewise: the innermost node that is being bound, if it is of a stored tree.
+  const Resolved* tree = nullptr;
+
+  // Whether its names were resolved, and the right to use them checked, when it was defined.
+  bool in_definition() const { return in_stored_text || tree != nullptr; }
 
   // If true, user-defined functions are not inlined, and print as their markers.
   bool prints() const { return purpose != Purpose::kStatement && purpose != Purpose::kRun; }
@@ -115,9 +118,8 @@ struct BindContext {
   std::vector<SubqueryPlace> places;   // the innermost one last
   ColumnId merge_action = -1;          // set within RETURNING of a MERGE
   TextMode mode;
-  FieldSearch* field_search = nullptr;  // see BindOptions
-  bool will_run = true;                 // false: it is only checked or described
-  NameLog* names = nullptr;             // null: nobody wants to know
+  bool will_run = true;                  // false: it is only checked or described
+  ResolutionLog* resolutions = nullptr;  // null unless a tree is being defined
   QueryLog* log = nullptr;  // likewise; what is bound with one is only written out, never run
   // The role whose privileges count for what is bound now. root needs none, and nothing is noted.
   DescriptorId user;
@@ -132,10 +134,10 @@ class Unnoted {
  public:
   explicit Unnoted(BindContext* context)
       : context_(*context),
-        names_(std::exchange(context->names, nullptr)),
+        resolutions_(std::exchange(context->resolutions, nullptr)),
         log_(std::exchange(context->log, nullptr)) {}
   ~Unnoted() {
-    context_.names = names_;
+    context_.resolutions = resolutions_;
     context_.log = log_;
   }
   Unnoted(const Unnoted&) = delete;
@@ -143,7 +145,7 @@ class Unnoted {
 
  private:
   BindContext& context_;
-  NameLog* const names_;
+  ResolutionLog* const resolutions_;
   QueryLog* const log_;
 };
 
@@ -181,6 +183,19 @@ inline SqlStatus CheckColumnCount(size_t count, std::string_view what = "target 
       sqlstate::kTooManyColumns,
       std::string(what) + " can have at most " + std::to_string(kResultColumnsMax) + " entries");
 }
+
+// Sets TextMode::tree for its lifetime.
+class TreeScope {
+ public:
+  TreeScope(BindContext* context, const ast::Resolution& node)
+      : context_(*context), outer_(std::exchange(context->mode.tree, node.get())) {}
+  TreeScope(const TreeScope&) = delete;
+  ~TreeScope() { context_.mode.tree = outer_; }
+
+ private:
+  BindContext& context_;
+  const Resolved* const outer_;
+};
 
 // Sets TextMode::in_stored_text for its lifetime.
 class StoredTextScope {

@@ -9,7 +9,7 @@
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query/table_sample.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
@@ -98,13 +98,6 @@ SqlResult<BoundFrom> QueryBinder::BindNamed(const ast::TableName& ref, const Sco
     if (rows.has_value()) return *std::move(rows);
   }
   SqlResult<BoundFrom> table = BindTable(ref.name, ref.alias, ref.position, ref.only);
-  if (table.has_value() && context_.names != nullptr) {
-    const SqlResult<Relation> relation =
-        context_.view->FindRelation(ref.name.catalog, ref.name.schema, ref.name.name);
-    if (relation.has_value()) {
-      context_.names->relations.push_back({&ref, IdOf(*relation), ColumnNumbersOf(*relation)});
-    }
-  }
   if (table.has_value() && ref.sample.has_value()) {
     RETURN_IF_ERROR(AddSample(&context_, *ref.sample, ref.position, &*table));
   }
@@ -140,9 +133,21 @@ LogicalPtr WithDistinctColumns(LogicalPtr plan, ColumnTable* columns) {
 }
 
 // A stored query does not see the columns that were added after its definition.
-void HideNewColumns(const ast::QualifiedName& name, Scope* scope) {
-  const uint32_t last = name.schema == kByIdSchema ? LastColumnIn(name.name) : 0;
+SqlStatus KeepNamesOfColumns(const BindContext& context, const ast::QualifiedName& name,
+                             const Relation& relation, size_t aliased, Scope* scope) {
+  const bool is_text = name.resolved == nullptr && name.schema == kByIdSchema;
+  const uint32_t last = is_text ? LastColumnIn(name.name) : 0;
   if (last != 0) scope->HideColumnsAfter(last);
+  return NameColumns(context, name, relation, aliased, scope);
+}
+
+// In a stored tree a relation keeps its name, and its columns get their aliases by their ids.
+ast::Alias AliasOfItem(const ast::QualifiedName& name, const Relation& relation, ast::Alias alias) {
+  if (name.resolved == nullptr) return alias;
+  if (alias.name.empty() && NameOfItem(name, relation) != NameOf(relation))
+    alias.name = NameOfItem(name, relation);
+  if (AsSequence(relation) == nullptr) alias.columns.clear();
+  return alias;
 }
 
 std::map<ColumnId, uint32_t> NumbersOfColumns(const Scope& scope) {
@@ -163,13 +168,14 @@ SqlStatus CheckReadable(const TableDescriptor& table, bool will_run) {
 
 }  // namespace
 
-SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, const ast::Alias& alias,
-                                            int position, bool only) {
+SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name,
+                                            const ast::Alias& written, int position, bool only) {
   if (context_.view == nullptr) return errors::UndefinedTable(name.name).At(position);
-  SqlResult<Relation> found = context_.view->FindRelation(name.catalog, name.schema, name.name);
+  SqlResult<Relation> found = LookUpRelation(context_, name);
   if (!found.has_value() && IsNeedsLoading(found.error())) return std::move(found).error();
   if (!found.has_value()) return Positioned(std::move(found).error(), position);
   if (!context_.view->as_of().empty()) RETURN_IF_ERROR(CheckHasHistory(*found, position));
+  const ast::Alias alias = AliasOfItem(name, *found, written);
   const size_t use = context_.access.uses.size();
   if (context_.user != kRootRoleId) context_.access.uses.push_back({*found, context_.user});
   if (AsSequence(*found) != nullptr) context_.reads.relations.push_back(*found);
@@ -182,7 +188,7 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
       context_.access.uses[use].updates = !LockingInside(from_locking_, shown_as).empty();
       context_.access.uses[use].columns = NumbersOfColumns(shown.scope);
     }
-    HideNewColumns(name, &shown.scope);
+    RETURN_IF_ERROR(KeepNamesOfColumns(context_, name, *found, alias.columns.size(), &shown.scope));
     return shown;
   }
   const Partitions which = only ? Partitions::kNone : Partitions::kPrunable;
@@ -222,8 +228,8 @@ SqlResult<BoundFrom> QueryBinder::BindTable(const ast::QualifiedName& name, cons
   }
   if (!table->is_virtual) entry.present = entry.first + RowKeyOrdinals(*table)[0];
   out.scope.AddTable(std::move(entry));
-  HideNewColumns(name, &out.scope);
   if (named < alias.columns.size()) return TooManyAliases(*scan, alias, named);
+  RETURN_IF_ERROR(KeepNamesOfColumns(context_, name, *found, alias.columns.size(), &out.scope));
   out.tables.push_back({scan->alias, table, scan->columns});
   RETURN_IF_ERROR(SecureRows(&context_, 'r', scan.get()));
   out.plan = std::move(scan);
@@ -296,7 +302,15 @@ SqlResult<BoundFrom> QueryBinder::BindSubqueryRef(const ast::SubqueryRef& ref, c
   if (ref.one_column && query.names.size() != 1) {
     return errors::SyntaxError("subquery must return only one column", ref.position);
   }
-  return Derived(std::move(query), ref.alias.name, ref.alias.columns, ref.position);
+  ASSIGN_OR_RETURN(BoundFrom out,
+                   Derived(std::move(query), ref.alias.name, ref.alias.columns, ref.position));
+  if (ref.resolved == nullptr || ref.resolved->own.empty()) return out;
+  // It stands for a relation: see QueryForEachRow.
+  std::vector<NamedOrigin> origins;
+  for (uint32_t i = 0; i < out.scope.columns().size(); ++i)
+    origins.push_back({{Reference::Kind::kPlace, i}, {}});
+  RETURN_IF_ERROR(NameColumns(context_, ref.resolved, std::move(origins), 0, &out.scope));
+  return out;
 }
 
 }  // namespace steno::sql

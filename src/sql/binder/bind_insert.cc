@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/binder/change/arbiter_parameters.h"
+#include "sql/binder/change/arbiter_table.h"
 #include "sql/binder/change/foreign_keys.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
@@ -15,7 +16,7 @@
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/expr/collate.h"
 
@@ -102,25 +103,27 @@ class InsertBinder {
     return row;
   }
 
-  const std::string& NameOfTarget(size_t i) const {
-    if (!statement_.columns.empty()) return statement_.columns[i].name;
+  std::string NameOfTarget(size_t i) const {
+    if (!statement_.columns.empty())
+      return target_.PresentName(context_, statement_.columns[i].name);
+    // A definition keeps these columns, and so their positions.
+    if (target_.named.has_value()) NoteColumnUse(context_, target_.named->columns()[i].id);
     return target_.view.has_value() ? target_.view->columns[i].name : ColumnAt(targets_[i]).name;
   }
 
   void NoteTargets() {
-    NameLog::Insert insert{&statement_, {}};
+    ast::Names names;
     std::set<uint32_t> numbers;
-    for (size_t i = 0; i < targets_.size(); ++i) {
-      numbers.insert(insert.columns.emplace_back(target_.SourceOf(NameOfTarget(i))).number);
-    }
+    for (size_t i = 0; i < targets_.size(); ++i)
+      numbers.insert(target_.SourceOf(names.emplace_back(NameOfTarget(i))).number);
     target_.NoteWrites(&context_, "insert into", std::move(numbers));
-    if (context_.names == nullptr || !statement_.columns.empty()) return;
-    context_.names->inserts.push_back(std::move(insert));
+    if (context_.log != nullptr && statement_.columns.empty())
+      context_.log->inserted[&statement_] = std::move(names);
   }
 
   // The arbiter is bound in a context of its own, which notes no names.
   SqlStatus NoteArbiterNames(const ast::Expr& e) {
-    if (context_.names == nullptr && context_.log == nullptr) return {};
+    if (context_.resolutions == nullptr && context_.log == nullptr) return {};
     Scope scope;
     target_.AddToScope(&context_, AddRowColumns(&context_, *table_, node_->alias), &scope);
     Pending pending;
@@ -138,7 +141,9 @@ class InsertBinder {
   SqlStatus BindColumns() {
     std::map<int, bool> in_parts;
     for (const ast::TargetColumn& column : statement_.columns) {
-      ASSIGN_OR_RETURN(const int ordinal, target_.OrdinalOf(column, "insert into"));
+      ASSIGN_OR_RETURN(const int ordinal,
+                       target_.OrdinalOf(target_.PresentName(context_, column.name), "insert into",
+                                         column.position));
       const auto [seen, first] = in_parts.emplace(ordinal, !column.steps.empty());
       if (!first && (!seen->second || column.steps.empty())) {
         const auto same_name =
@@ -193,9 +198,8 @@ class InsertBinder {
       if (target_.view.has_value() && statement_.columns.empty() &&
           width <= target_.view->columns.size()) {
         // The next column of the view is computed.
-        ast::TargetColumn next;
-        next.name = target_.view->columns[targets_.size()].name;
-        RETURN_IF_ERROR(target_.OrdinalOf(next, "insert into"));
+        RETURN_IF_ERROR(
+            target_.OrdinalOf(target_.view->columns[targets_.size()].name, "insert into", 0));
       }
       return errors::SyntaxError("INSERT has more expressions than target columns", position);
     }
@@ -264,7 +268,7 @@ class InsertBinder {
   };
   // `r.*` and `(r).*` stand for the fields of a record. A stored body cannot have the latter.
   SqlResult<std::vector<Cell>> CellsOf(const ast::ExprList& row, ExprBinder* binder) const {
-    const bool is_stored = context_.names != nullptr || context_.log != nullptr;
+    const bool is_stored = context_.resolutions != nullptr || context_.log != nullptr;
     std::vector<Cell> cells;
     for (const ast::ExprPtr& expr : row) {
       const bool star =
@@ -461,20 +465,6 @@ class InsertBinder {
     return {};
   }
 
-  // The table as the arbiter names its columns: through a view, only those that the view shows.
-  TableDescriptor ArbiterTable() const {
-    TableDescriptor table = *table_;
-    table.name = node_->alias;
-    if (!target_.view.has_value()) return table;
-    for (ColumnDescriptor& column : table.columns) column.hidden = true;
-    for (const ViewTarget::Column& shown : target_.view->columns) {
-      if (shown.ordinal < 0) continue;
-      table.columns[static_cast<size_t>(shown.ordinal)].name = shown.name;
-      table.columns[static_cast<size_t>(shown.ordinal)].hidden = false;
-    }
-    return table;
-  }
-
   // Returns null if the name is not that of a column of the table.
   const ColumnDescriptor* FindArbiterColumn(const std::string& name) const {
     if (!target_.view.has_value()) return table_->FindColumn(name);
@@ -495,16 +485,18 @@ class InsertBinder {
 
   SqlStatus BindArbiterConstraint(const ast::OnConflict& conflict) {
     for (const ConstraintDescriptor& c : table_->constraints) {
-      if (c.name == conflict.constraint && c.index_id != 0) {
+      const Reference key{Reference::Kind::kKey, table_->id, c.oid};
+      const bool is_named = conflict.resolved != nullptr
+                                ? std::ranges::count(conflict.resolved->own, key) > 0
+                                : c.name == conflict.constraint;
+      if (is_named && c.index_id != 0) {
         if (conflict.update && c.kind == ConstraintDescriptor::Kind::kExclusion) {
           return errors::Make(sqlstate::kWrongObjectType,
                               "ON CONFLICT DO UPDATE not supported with exclusion constraints");
         }
         node_->conflict_indexes.push_back(c.index_id);
-        if (context_.names != nullptr) {
-          context_.names->others.push_back(
-              {&conflict.constraint, Reference{Reference::Kind::kKey, table_->id, c.oid}});
-        }
+        NoteResolved(context_, conflict.resolved, key);
+        if (context_.log != nullptr) context_.log->present_names[&conflict.constraint] = c.name;
         std::set<int> read;
         for (const uint32_t id : c.column_ids) read.insert(table_->OrdinalOf(id));
         read.erase(-1);
@@ -536,24 +528,24 @@ class InsertBinder {
           "ON CONFLICT DO UPDATE requires inference specification or constraint name",
           conflict.position);
     }
-    const TableDescriptor named = ArbiterTable();
+    const TableDescriptor named = ArbiterTableOf(target_, statement_);
     std::set<uint32_t> wanted;
     std::set<int> read;
     ExprList expressions;
     for (const ast::OnConflict::ArbiterItem& item : conflict.arbiter) {
+      if (!item.collation.empty() && !item.expr->is_stored)
+        RETURN_IF_ERROR(LookUpCollation(context_, item.collation, item.resolved));
       if (item.expr->kind != ast::ExprKind::kColumnRef) {
         ASSIGN_OR_RETURN(expressions.emplace_back(),
                          BindOnRow(named, *item.expr, Computation::kIndexExpression));
         RETURN_IF_ERROR(NoteArbiterNames(*item.expr));
         continue;
       }
-      const std::string& name = ast::As<ast::ColumnRef>(*item.expr).names.back();
+      const std::string name =
+          target_.PresentName(context_, ast::As<ast::ColumnRef>(*item.expr).names.back());
       const ColumnDescriptor* found = FindArbiterColumn(name);
       if (found == nullptr) return errors::UndefinedColumn(name).At(item.expr->position);
       const StoredColumn source = target_.SourceOf(name);
-      if (context_.names != nullptr) {
-        context_.names->columns.push_back({&ast::As<ast::ColumnRef>(*item.expr), source, ""});
-      }
       wanted.insert(found->id);
       target_.NoteReads(&context_, {source.number});
     }
@@ -580,7 +572,7 @@ class InsertBinder {
     for (const IndexDescriptor& index : table_->indexes) {
       if (!index.unique || index.state != ElementState::kPublic) continue;
       ASSIGN_OR_RETURN(const bool collates,
-                       HasCollationsOf(*statement_.on_conflict, *table_, index, context_.view));
+                       HasCollationsOf(*statement_.on_conflict, *table_, index, context_));
       if (!collates) continue;
       ExprList values;
       ASSIGN_OR_RETURN(const bool matches,
@@ -625,8 +617,7 @@ class InsertBinder {
     ColumnDescriptor column;
     if (what == Computation::kIndexPredicate) column.type = Type{TypeId::kBool};
     RETURN_IF_ERROR(BindComputation(expr, what, table, *context_.settings, &column, context_.view));
-    // As the catalog would return it: an IN list becomes = ANY, for example.
-    return ComputationOf(column, table, context_.view);
+    return ComparableComputationOf(column, table, context_.view);
   }
 
   // Whether the index is over just these columns and expressions, and has all rows for which the
@@ -647,7 +638,8 @@ class InsertBinder {
         plain.insert(column.id);
         continue;
       }
-      ASSIGN_OR_RETURN(computed.emplace_back(), ComputationOf(column, *table_, context_.view));
+      ASSIGN_OR_RETURN(computed.emplace_back(),
+                       ComparableComputationOf(column, *table_, context_.view));
     }
     // A target without COLLATE means an index with any collation.
     for (ExprPtr& e : computed) {
@@ -659,9 +651,9 @@ class InsertBinder {
         std::ranges::all_of(computed, [&](const ExprPtr& e) { return in(expressions, *e); }) &&
         std::ranges::all_of(expressions, [&](const ExprPtr& e) { return in(computed, *e); });
     if (!same || !index.partial()) return same;
-    ASSIGN_OR_RETURN(
-        const ExprPtr predicate,
-        ComputationOf(ColumnAt(table_->OrdinalOf(index.predicate_column)), *table_, context_.view));
+    ASSIGN_OR_RETURN(const ExprPtr predicate,
+                     ComparableComputationOf(ColumnAt(table_->OrdinalOf(index.predicate_column)),
+                                             *table_, context_.view));
     ExprList needed;
     SplitConjuncts(predicate, &needed);
     return std::ranges::all_of(needed, [&](const ExprPtr& e) {

@@ -9,7 +9,7 @@
 #include "sql/binder/place_ctes.h"
 #include "sql/binder/query/select_parts.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
@@ -62,18 +62,6 @@ SqlResult<LogicalPtr> MergeSides(BindContext& context, JoinType type,
   }
   project->inputs.push_back(std::move(input));
   return LogicalPtr(std::move(project));
-}
-
-std::vector<StoredColumn> SourcesOf(const std::vector<std::string>& names, const BoundFrom& left,
-                                    const BoundFrom& right) {
-  std::vector<StoredColumn> sources;
-  for (const BoundFrom* const side : {&left, &right}) {
-    for (const ScopeColumn& column : side->scope.columns()) {
-      if (column.bare && std::ranges::count(names, column.name) > 0)
-        sources.push_back(column.source);
-    }
-  }
-  return sources;
 }
 
 // The names of the columns that both sides of a NATURAL join have.
@@ -210,9 +198,6 @@ SqlResult<LogicalPtr> CombineSides(JoinType type, LogicalPtr left, LogicalPtr ri
 
 SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* outer,
                                            const Scope* lateral, bool nullable) {
-  if (!join.alias.name.empty() && context_.names != nullptr) {
-    return Unsupported("an alias of a join in a view is", join.position);
-  }
   const JoinType type = TypeOf(join.type);
   const bool extends_left = type == JoinType::kRight || type == JoinType::kFull;
   const bool extends_right = type == JoinType::kLeft || type == JoinType::kFull;
@@ -226,8 +211,6 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   if (extends_right || (nullable && IsLeaf(*join.right))) MarkPresence(context_, &right);
   const std::vector<std::string> names =
       join.natural ? CommonNames(left.scope, right.scope) : join.using_columns;
-  if (context_.names != nullptr && (join.natural || !names.empty()))
-    context_.names->natural_joins.push_back({&join, names, SourcesOf(names, left, right)});
   if (context_.log != nullptr) context_.log->merged[&join] = names;
   ExprPtr condition;
   std::vector<MergedColumn> merged;
@@ -274,6 +257,9 @@ SqlResult<BoundFrom> QueryBinder::BindJoin(const ast::Join& join, const Scope* o
   std::move(right.tables.begin(), right.tables.end(), std::back_inserter(out.tables));
   if (!join.alias.name.empty()) {
     ASSIGN_OR_RETURN(out.scope, ScopeOfAlias(join, out.scope));
+    // These aliases go by position.
+    for (size_t i = 0; i < join.alias.columns.size(); ++i)
+      NoteColumnUse(context_, out.scope.columns()[i].id);
   }
   return out;
 }
@@ -360,7 +346,10 @@ SqlStatus QueryBinder::BindUsing(const ast::Join& join, const std::vector<std::s
           sqlstate::kAmbiguousColumn,
           "common column name \"" + name + "\" appears more than once in " + side + " table");
     }
-    for (const ColumnId id : sides) context_.reads.columns.push_back(id);
+    for (const ColumnId id : sides) {
+      context_.reads.columns.push_back(id);
+      NoteColumnUse(context_, id);
+    }
     const Type types[2] = {context_.columns.Get(sides[0]).type,
                            context_.columns.Get(sides[1]).type};
     ASSIGN_OR_RETURN(const Type type, CommonType(types, "JOIN/USING"));

@@ -7,46 +7,30 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/coerce.h"
+#include "sql/binder/query/select_parts.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/column_markers.h"
-#include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/define_expression.h"
+#include "sql/binder/stored/lookups.h"
+#include "sql/binder/stored/open.h"
 #include "sql/binder/stored/row_query.h"
 #include "sql/binder/stored/table_oid.h"
-#include "sql/binder/stored/whole_rows.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/has_subquery.h"
 #include "sql/parser/parser.h"
+#include "sql/plan/logical.h"
 
 namespace steno::sql {
 namespace {
 
-// Returns the policy with the names that the table and its columns have in this descriptor.
-std::string WithOwnNames(const StoredSql& stored, const TableDescriptor& table) {
-  return stored.Printed([&](const Reference& name) -> std::string {
-    const bool is_constant = name.kind == Reference::Kind::kOid ||
-                             name.kind == Reference::Kind::kObject ||
-                             (name.kind == Reference::Kind::kRelation && !stored.is_query());
-    // A composite type from release 0.4 or earlier can have the same OID as a table.
-    if (name.id != table.id || is_constant || name.kind == Reference::Kind::kType)
-      return ToMarker(name);
-    // No alias in the policy can be like this one.
-    if (name.kind == Reference::Kind::kOwnName) return QuoteIdentifier(kByIdSchema);
-    if (name.kind != Reference::Kind::kColumn) return QuoteIdentifier(table.name);
-    const int ordinal = table.OrdinalOf(name.part);
-    return ordinal < 0 ? "\"?\""
-                       : QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
-  });
-}
-
 // A condition that is bound over a row of its table.
 struct RowCondition {
-  std::string text;
-  std::string alias;       // of the table in `text`
+  const ast::Expr* written = nullptr;
+  std::string alias;       // of the table in that
   ExprPtr bound;           // over ordinals, unless it is correlated
   std::set<int> ordinals;  // that it uses
   bool is_correlated = false;
@@ -63,18 +47,21 @@ SqlResult<RowCondition> BindOverRow(BindContext* context, DescriptorId user,
   }
   const auto& select = ast::As<ast::Select>(*query.body);
   const ast::Expr& condition = *select.items[0].expr;
-  const std::string& alias = select.from.empty() ? table.name : select.from[0]->alias.name;
+  const std::string& alias = select.from.empty() || select.from[0]->alias.name.empty()
+                                 ? table.name
+                                 : select.from[0]->alias.name;
   const std::vector<ColumnId> columns = AddRowColumns(context, table, table.name);
   Scope scope;
   AddRowToScope(table, alias, columns, &scope);
   const BindingStored binding(context, user, table.id);
+  const TreeScope tree(context, condition.resolved);
   Pending pending;
   QueryBinder queries(context);
   ExprBinder binder(context, &scope, &queries, &pending, {.construct = "policy expressions"});
   SqlResult<ExprPtr> bound = binder.BindBool(condition, "POLICY");
   // A position in the policy's text tells nobody anything.
   if (!bound.has_value()) return std::move(bound).error().At(0);
-  RowCondition out{.text = ToSql(condition),
+  RowCondition out{.written = &condition,
                    .alias = alias,
                    .bound = RemapColumns(*bound, [&](int id) { return id - columns[0]; }),
                    .is_correlated = !pending.subqueries.empty()};
@@ -114,41 +101,36 @@ SqlResult<ExprPtr> AsQueryForEachRow(const BindContext& context, DescriptorId us
                        ? MakeConstant(oid, Datum::Int(table.id))
                        : MakeColumn(static_cast<int>(table.tree->tableoid()), oid, "tableoid")});
   }
-  return QueryForEachRow("(" + condition.text + ")::boolean", Type{TypeId::kBool}, condition.alias,
-                         row, call);
+  return QueryForEachRow(*condition.written, Type{TypeId::kBool}, {condition.alias, std::move(row)},
+                         call);
 }
 
 SqlResult<ExprPtr> BindPolicyQuery(BindContext* context, DescriptorId user, const StoredSql& stored,
                                    const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(WithUses(stored), context->view));
+  ASSIGN_OR_RETURN(const ast::QueryPtr query, OpenPolicy(stored, table, context->view));
   ASSIGN_OR_RETURN(const RowCondition condition, BindOverRow(context, user, *query, table));
   if (!condition.is_correlated) return condition.bound;
   return AsQueryForEachRow(*context, user, condition, table, kPolicyCall);
 }
 
-// `name`: of the table, as the statement has it.
-SqlResult<StoredSql> DefinePolicyQuery(const ast::Expr& expr, const ast::QualifiedName& name,
-                                       const TableDescriptor& table, const FormatSettings& settings,
-                                       CatalogView* view) {
-  std::string from = QuoteIdentifier(name.name);
-  if (!name.schema.empty()) from.insert(0, QuoteIdentifier(name.schema) + ".");
-  std::string text(kPolicyQueryBegin);
-  text.append(ToSql(expr)).append(kPolicyQueryLabel).append(from);
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, TextOrigin::kInternal));
-  const ast::Query& query = *ast::As<ast::SelectStatement>(*parsed[0].statement).query;
-  SqlResult<ViewDefinition> defined = DefineView(query, {}, settings, view);
-  if (!defined.has_value()) return std::move(defined).error().At(0);
+SqlResult<StoredSql> DefinePolicyQuery(const ast::Expr& expr, const TableDescriptor& table,
+                                       const FormatSettings& settings, CatalogView* view) {
+  RETURN_IF_ERROR(CheckMayStoreTrees(view, "a policy with a subquery"));
+  RETURN_IF_ERROR(CheckNoMarker(ToSql(expr)));
+  ResolutionLog log;
+  RETURN_IF_ERROR(BindPolicyForTree(expr, table, table.name, settings, view, &log));
+  ASSIGN_OR_RETURN(StoredSql tree, log.Encode(StoredSql::Form::kQuery, {.expression = &expr}));
+  tree = WithColumnIds(tree, *DefinitionPlace::In(table).owner);
   // It has to hold for rows, and not only for a query.
   BindContext context = ContextOfStored(view, TextMode::Purpose::kStatement);
   context.settings = &settings;
   context.will_run = false;
-  const SqlResult<ExprPtr> bound =
-      BindPolicyQuery(&context, kRootRoleId, defined->query.text, table);
+  const SqlResult<ExprPtr> bound = BindPolicyQuery(&context, kRootRoleId, tree, table);
   // Policies that ask each other are found out when they are used: one of them may go until then.
   if (!bound.has_value() && bound.error().sqlstate != sqlstate::kInvalidObjectDefinition) {
     return bound.error();
   }
-  return std::move(defined->query.text);
+  return tree;
 }
 
 }  // namespace
@@ -165,7 +147,7 @@ SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const St
     return bound;
   }
   ConstraintDescriptor check;
-  check.check_expr = StoredSql::Expression(WithOwnNames(stored, table));
+  check.check_expr = WithColumnNames(stored, *DefinitionPlace::In(table).owner);
   ASSIGN_OR_RETURN(ExprPtr condition, CheckOf(check, table, context->view));
   context->traits.Add(LookupsOf(*condition));
   return condition;
@@ -177,9 +159,7 @@ SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
   if (!is_query && !stored.Find(Reference::Kind::kRoutine).has_value())
     return ConditionOf(context, user, stored, table);
   ASSIGN_OR_RETURN(CatalogView* const present, context->view->Present());
-  const std::string text = (is_query ? "" : "SELECT ") + WithOwnNames(stored, table);
-  ASSIGN_OR_RETURN(const ast::QueryPtr query,
-                   ParseStoredQuery(WithUses(StoredSql::Query(text)), present));
+  ASSIGN_OR_RETURN(const ast::QueryPtr query, OpenPolicyOfPast(stored, table, present));
   // This only finds the columns. Privileges are checked when the query runs.
   BindContext inspection = ContextOfStored(present);
   inspection.user = inspection.invoker = kRootRoleId;
@@ -190,18 +170,42 @@ SqlResult<ExprPtr> PresentConditionOf(BindContext* context, DescriptorId user,
   return AsQueryForEachRow(*context, user, condition, table, kPresentPolicyCall);
 }
 
-SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,
-                                const TableDescriptor& table, const FormatSettings& settings,
-                                CatalogView* view) {
+SqlResult<LogicalStatement> BindPolicyForTree(const ast::Expr& expr, const TableDescriptor& table,
+                                              const std::string& alias,
+                                              const FormatSettings& settings, CatalogView* view,
+                                              ResolutionLog* log) {
+  BindContext context(view);
+  context.settings = &settings;
+  context.user = context.invoker = kRootRoleId;
+  context.will_run = context.may_inline = context.parameters.allowed = false;
+  context.resolutions = log;
+  context.mode.tree = expr.resolved.get();
+  Scope scope;
+  AddRowToScope(table, alias, AddRowColumns(&context, table, alias), &scope,
+                view->SchemaName(table.schema_id));
+  if (log != nullptr) log->SetOwnRows(&scope);
+  Pending pending;
+  QueryBinder queries(&context);
+  ExprBinder binder(&context, &scope, &queries, &pending, {.construct = "policy expressions"});
+  ASSIGN_OR_RETURN(ExprPtr condition, binder.BindBool(expr, "POLICY"));
+  if (log != nullptr) log->SetOwnRows(nullptr);
+  LogicalStatement out;
+  out.root = FilterOf(std::make_unique<LogicalValues>(), std::move(condition));
+  for (auto& [column, subquery] : pending.subqueries)
+    out.root->inputs.push_back(std::move(subquery.plan));
+  out.init_plans = std::move(context.subplans.init_plans);
+  out.ctes = std::move(context.subplans.ctes);
+  return out;
+}
+
+SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const TableDescriptor& table,
+                                const FormatSettings& settings, CatalogView* view) {
   StoredSql text;
   std::vector<uint32_t> columns;
-  SqlResult<ExprPtr> bound = BindCheck(expr, table, settings, &text, &columns, view);
+  if (HasSubquery(expr)) return DefinePolicyQuery(expr, table, settings, view);
+  SqlResult<ExprPtr> bound = BindRowCondition(expr, table, settings, &text, &columns, view);
   if (!bound.has_value()) {
     SqlError error = std::move(bound).error();
-    // A check may have none; what is wrong before that is told where it stands.
-    if (error.sqlstate == sqlstate::kFeatureNotSupported && HasSubquery(expr)) {
-      return DefinePolicyQuery(expr, name, table, settings, view);
-    }
     // The words are those for checks.
     for (const auto& [check, policy] :
          {std::pair{"check constraint", "policy expression"}, {"of CHECK", "of POLICY"}}) {
@@ -210,15 +214,7 @@ SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName&
     }
     return error;
   }
-  // Only the form of a query follows a field when the column behind it is renamed, and keeps
-  // a whole row as such.
-  const auto is_column_of_row = [](const Expr& e) {
-    return e.kind == ExprKind::kField && IsComposite(e.args[0]->type.id) &&
-           RelationOfRowType(static_cast<uint32_t>(e.args[0]->type.id)) != 0;
-  };
-  if (AnyNode(**bound, is_column_of_row) || AnyNode(**bound, IsWholeRowReference))
-    return DefinePolicyQuery(expr, name, table, settings, view);
-  return StoredWithColumnMarkers(*bound, table);
+  return text;
 }
 
 }  // namespace steno::sql

@@ -24,7 +24,7 @@
 #include "sql/binder/query/windows.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/expr/collate.h"
 
@@ -144,10 +144,19 @@ class SelectBinder {
     return {};
   }
 
+  // `logged` is the value as the log has it.
+  void AddFromStar(const ast::SelectItem& item, std::string name, const ExprPtr& value,
+                   ExprPtr logged) {
+    if (context_.log != nullptr) context_.log->NoteOutput(item, name, std::move(logged));
+    items_.push_back(value);
+    names_.push_back(std::move(name));
+  }
+
   SqlStatus BindItems() {
     ExprBinder binder = MakeBinder("SELECT", true, true);
-    std::vector<NameLog::Item> logged;
     for (const ast::SelectItem& item : select_.items) {
+      // A member of WITH can be bound again.
+      if (context_.log != nullptr) context_.log->outputs[&item].clear();
       const bool star =
           item.expr->kind == ast::ExprKind::kColumnRef && ast::As<ast::ColumnRef>(*item.expr).star;
       if (star) {
@@ -161,37 +170,30 @@ class SelectBinder {
           ASSIGN_OR_RETURN(std::vector<ExprBinder::NamedField> record,
                            binder.BindRecordFields(ref));
           for (ExprBinder::NamedField& field : record) {
-            items_.push_back(std::move(field.value));
-            names_.push_back(std::move(field.name));
+            AddFromStar(item, std::move(field.name), field.value, field.value);
           }
-          if (!record.empty()) {
-            // It stays as it is written.
-            logged.push_back({"?column?", {}});
-            continue;
-          }
+          if (!record.empty()) continue;
         }
         ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, from_.scope.Expand(ref));
-        logged.push_back({{}, columns});
+        NoteStar(context_, ref, columns,
+                 ref.names.empty() ? nullptr : from_.scope.FindAlias(ref.names.back()));
         for (const ScopeColumn& c : columns) {
+          if (c.is_new) continue;
           context_.reads.columns.push_back(c.id);
           auto column = std::make_shared<Expr>(*context_.columns.Ref(c.id));
           column->position = ref.position;
-          items_.push_back(std::move(column));
-          names_.push_back(c.name);
+          AddFromStar(item, c.name, column,
+                      context_.log == nullptr
+                          ? nullptr
+                          : context_.log->NoteColumn(ref, c, from_.scope, column));
         }
         continue;
       }
       if (ShowsAllFields(*item.expr)) {
-        if (context_.names != nullptr && !context_.names->expands_fields) {
-          return Unsupported("a row as a value in a view is", item.expr->position);
-        }
         ASSIGN_OR_RETURN(std::vector<ExprBinder::NamedField> fields,
                          binder.BindAllFields(ast::As<ast::Indirection>(*item.expr)));
-        logged.emplace_back();
         for (ExprBinder::NamedField& field : fields) {
-          logged.back().fields.push_back(field.name);
-          items_.push_back(std::move(field.value));
-          names_.push_back(std::move(field.name));
+          AddFromStar(item, std::move(field.name), field.value, field.value);
         }
         continue;
       }
@@ -205,10 +207,8 @@ class SelectBinder {
       items_.push_back(std::move(e));
       names_.push_back(item.label.empty() ? ResultName(*item.expr, &context_.star_names)
                                           : item.label);
-      logged.push_back({names_.back(), {}});
+      if (context_.log != nullptr) context_.log->NoteOutput(item, names_.back());
     }
-    if (context_.names != nullptr)
-      context_.names->lists.push_back({&select_.items, std::move(logged)});
     return {};
   }
 
@@ -250,24 +250,6 @@ class SelectBinder {
     return found;
   }
 
-  // The key is not bound, so none of the names in it are noted.
-  void NoteKey(const ast::Expr& e, size_t item) const {
-    if (context_.names != nullptr) context_.names->keys.push_back({&select_, tail_, &e, item});
-  }
-
-  void NoteLockedTables() const {
-    if (context_.names == nullptr || tail_ == nullptr) return;
-    const std::vector<ScopeColumn>& columns = from_.scope.columns();
-    for (const ast::LockingClause& clause : tail_->locking) {
-      for (const ast::QualifiedName& table : clause.of) {
-        const auto column = std::ranges::find(columns, table.name, &ScopeColumn::table);
-        if (column == columns.end() || !column->source.by_own_name) continue;
-        context_.names->others.push_back(
-            {&table.name, {Reference::Kind::kOwnName, column->source.relation}});
-      }
-    }
-  }
-
   SqlStatus BindDistinctOn() {
     for (const ast::ExprPtr& e : select_.distinct_on) {
       ASSIGN_OR_RETURN(SortRequest key, BindSortExpr(*e, "SELECT DISTINCT ON"));
@@ -280,10 +262,7 @@ class SelectBinder {
     SortRequest key;
     key.position = StartOf(e);
     ASSIGN_OR_RETURN(std::optional<size_t> item, ItemFor(e, construct, false));
-    if (!item.has_value()) {
-      item = SameItem(written_items_, e);
-      if (item.has_value()) NoteKey(e, *item);
-    }
+    if (!item.has_value()) item = SameItem(written_items_, e);
     if (item.has_value()) {
       if (context_.log != nullptr) context_.log->items[&e] = *item;
       key.item = *item;
@@ -431,7 +410,6 @@ class SelectBinder {
       return binder.BindTyped(e);
     }
     if (context_.log != nullptr) context_.log->items[&e] = *item;
-    NoteKey(e, *item);
     const ExprPtr& expr = items_[*item];
     const bool window = AnyNode(*expr, [&](const Expr& n) {
       return n.kind == ExprKind::kColumn &&
@@ -623,7 +601,6 @@ class SelectBinder {
     }
     context_.traits.read_only = false;
     ASSIGN_OR_RETURN(locks_, sql::BindLocking(locking_, select_.from, from_));
-    NoteLockedTables();
     // Locks are for who may change some column at least, and of rows that he may change.
     for (const LogicalLock::Target& target : locks_) {
       for (RelationUse& use : context_.access.uses) {

@@ -11,6 +11,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/expr/type_modifier.h"
 #include "sql/parser/ast_print.h"
+#include "sql/stored/resolved.h"
 #include "sql/types/added_types.h"
 #include "sql/types/errors.h"
 #include "sql/types/missing_types.h"
@@ -25,9 +26,7 @@ std::string Dotted(const ast::Names& names) {
 }
 
 // Stored text names a composite type by its OID, which is not the id of its descriptor.
-SqlResult<SchemaEntry> FindTypeById(const std::string& digits, CatalogView* view) {
-  uint32_t id = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), id);
+SqlResult<SchemaEntry> FindTypeById(uint32_t id, CatalogView* view) {
   // Stored expressions need no more of an enum than its id.
   if (view == nullptr) return id == 0 ? SchemaEntry() : EntryOfBuiltInType(TypeId{id});
   if (IsComposite(TypeId{id})) id = static_cast<DescriptorId>(EnumOf(TypeId{id}));
@@ -36,10 +35,22 @@ SqlResult<SchemaEntry> FindTypeById(const std::string& digits, CatalogView* view
 }
 
 SqlResult<SchemaEntry> FindTypeNamed(const ast::TypeName& type, CatalogView* view) {
-  const std::string_view schema = SchemaInName(type.names);
+  if (const Reference* const stored = FindResolved(type.resolved, Reference::Kind::kType)) {
+    ASSIGN_OR_RETURN(SchemaEntry found, FindTypeById(stored->id, view));
+    found.is_array = stored->part != 0;
+    return found;
+  }
+  // It is the name of a relation: see CastToRelation.
+  if (FindResolved(type.resolved, Reference::Kind::kRelation) != nullptr) return SchemaEntry();
+  const std::string_view schema =
+      type.resolved != nullptr ? std::string_view() : SchemaInName(type.names);
   const std::string& name = type.names.back();
-  if (schema == kByIdSchema) return FindTypeById(name, view);
-  if (view == nullptr) {
+  if (schema == kByIdSchema) {
+    uint32_t id = 0;
+    std::from_chars(name.data(), name.data() + name.size(), id);
+    return FindTypeById(id, view);
+  }
+  if (view == nullptr || type.resolved != nullptr) {
     const TypeId built_in = FindBuiltInType(schema, name);
     return built_in == TypeId::kInvalid ? SchemaEntry() : EntryOfBuiltInType(built_in);
   }
@@ -63,7 +74,7 @@ SqlResult<Type> BareTypeOf(const ast::TypeName& name, CatalogView* view, TypePtr
   if (!found.exists()) return Type();
   if (!found.object.has_value()) {
     const TypeId id{found.entry.id};
-    if (!name.is_stored)
+    if (!name.is_stored && name.resolved == nullptr)
       RETURN_IF_ERROR(CheckNewSyntax(view, FormatThatAdded(id), "type " + name.names.back()));
     return Type{id};
   }

@@ -15,7 +15,7 @@
 #include "sql/binder/query/xmin_order.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/routine/variables.h"
-#include "sql/binder/stored/field_search.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 #include "sql/types/missing_types.h"
@@ -30,12 +30,12 @@ BindContext MakeContext(const BindOptions& options, CatalogView* view) {
   context.parameters.allowed = options.parameters_allowed;
   context.parameters.are_literals = options.parameters_are_literals;
   context.parameters.open_are_text = options.open_parameters_are_text;
-  context.names = options.names;
+  context.resolutions = options.resolutions;
+  if (context.resolutions != nullptr) context.resolutions->BeginStatement();
+  context.may_inline = options.may_inline;
+  context.variables = options.variables;
   context.log = options.log;
   if (options.log != nullptr) context.mode = {TextMode::Purpose::kInspect, /*in_stored_text=*/true};
-  context.field_search = options.field_search;
-  if (context.field_search != nullptr) context.field_search->calls.clear();
-  context.variables = options.variables;
   if (options.variables != nullptr) options.variables->Begin();
   context.will_run = options.checks_access;
   context.granted_table = options.granted_table;
@@ -123,7 +123,7 @@ SqlResult<LogicalStatement> Finish(BindContext context, LogicalPtr root,
   // An updatable view binds its system columns in a context of their own.
   const bool may_read_xmin = !context.reads.system_rows.empty() ||
                              (context.view != nullptr && !context.view->versioned_tables().empty());
-  if (may_read_xmin && context.will_run && context.names == nullptr)
+  if (may_read_xmin && context.will_run && context.resolutions == nullptr)
     RETURN_IF_ERROR(CheckXminIsNotOrdered(out));
   const OwnTypes* const own = context.settings->own_types;
   out.needs_system_catalog = out.needs_system_catalog || PrintsObjectNames(out, own);
@@ -147,6 +147,7 @@ SqlResult<LogicalStatement> BindChange(const T& statement, StatementTag tag,
                                                                       const T&)) {
   BindContext context = MakeContext(options, view);
   context.traits.read_only = false;
+  context.mode.tree = statement.resolved.get();
   QueryBinder queries(&context);
   ASSIGN_OR_RETURN(const size_t pushed, queries.PushWith(statement.with, nullptr));
   ASSIGN_OR_RETURN(BoundChange change, bind(&context, &queries, statement));

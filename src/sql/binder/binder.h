@@ -12,11 +12,9 @@
 
 namespace steno::sql {
 
-struct NameLog;       // name_log.h
+class ResolutionLog;  // stored/lookups.h
 struct QueryLog;      // query_log.h
 class VariableNames;  // variables.h
-
-struct FieldSearch;  // stored/field_search.h
 
 struct BindOptions {
   // Types of $1, $2, ... as declared; kInvalid or missing: to be inferred.
@@ -27,10 +25,11 @@ struct BindOptions {
   // The plan cache has put the parameters in the place of literals. Their types then tell how to
   // read those.
   bool parameters_are_literals = false;
-  // Gets what the names in the tree stand for, unless null.
-  NameLog* names = nullptr;
   QueryLog* log = nullptr;  // unless null, a stored statement is bound only to be printed
-  FieldSearch* field_search = nullptr;  // gets the uses of a field, unless null
+  // Gets what the names in the tree stand for, unless null.
+  ResolutionLog* resolutions = nullptr;
+  // False: functions in SQL are called, as they are while a tree is being defined.
+  bool may_inline = true;
   // What names may stand for beside columns; null: nothing.
   VariableNames* variables = nullptr;
   // False: for who defines a view. What it shows is checked when somebody looks.

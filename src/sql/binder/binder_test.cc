@@ -144,7 +144,7 @@ class BinderRunner final : public datadriven::Runner {
     StoredSql text;
     const SqlResult<ExprPtr> bound =
         BindDefault(**parsed, column, FormatSettings::Default(), nullptr, &text);
-    return bound.has_value() ? text.bytes() + "\n" : DescribeError(bound.error(), sql);
+    return bound.has_value() ? text.text() + "\n" : DescribeError(bound.error(), sql);
   }
 
   static SqlResult<std::string> StoredCheck(const std::string& sql, const TableDescriptor& table) {
@@ -152,7 +152,7 @@ class BinderRunner final : public datadriven::Runner {
     StoredSql text;
     std::vector<uint32_t> column_ids;
     RETURN_IF_ERROR(BindCheck(*parsed, table, FormatSettings::Default(), &text, &column_ids));
-    return text.bytes();
+    return text.text();
   }
 
   static std::string Check(const std::string& sql, const TableDescriptor& table) {

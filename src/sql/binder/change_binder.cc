@@ -12,7 +12,7 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/catalog/rows/partition_tree.h"
 #include "sql/catalog/stored_query.h"
@@ -137,6 +137,14 @@ void NoteChangeOf(const ChangeTarget& target, std::string_view what, BindContext
   }
 }
 
+void KeepNames(const BindContext& context, const ast::QualifiedName& name, const Relation& relation,
+               ChangeTarget* target) {
+  if (!KeepsColumnNames(context, name.resolved)) return;
+  target->named = target->from.scope;
+  target->written_name = &name;
+  target->relation = relation;
+}
+
 bool IsStoredTarget(const ast::QualifiedName& name) {
   return name.schema == kByIdSchema && LastColumnIn(name.name) != 0;
 }
@@ -146,7 +154,6 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
                                       const ast::QualifiedName& name, const std::string& alias,
                                       const ViewDescriptor& view, std::string_view what) {
   ChangeTarget target;
-  target.names = context->names;
   target.is_qualified = IsStoredTarget(name);
   target.user = context->user;
   target.first_use = context->access.uses.size();
@@ -162,7 +169,7 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
   }
   NoteChangeOf(target, what, context);
   target.instance =
-      InstanceOfView(TableOfView(view), alias.empty() ? view.name : alias, target.from.scope);
+      InstanceOfView(TableOfView(view), target.from.scope.tables()[0].alias, target.from.scope);
   return target;
 }
 
@@ -170,18 +177,9 @@ SqlResult<ChangeTarget> BindTriggered(BindContext* context, QueryBinder* queries
 bool IsWrittenByTriggers(const BindContext* context, const ast::QualifiedName& name,
                          const ViewDescriptor& view, std::string_view what) {
   if (HasInsteadOf(view, what)) return true;
-  const bool in_standard_body = context->names != nullptr || name.schema == kByIdSchema;
+  const bool in_standard_body =
+      KeepsColumnNames(*context, name.resolved) || name.schema == kByIdSchema;
   return !context->will_run && in_standard_body && !view.updatable;
-}
-
-void NoteTarget(BindContext* context, const ast::QualifiedName& name, const std::string& alias,
-                const Relation& relation) {
-  if (context->log != nullptr) context->log->targets[&name] = {IdOf(relation), NameOf(relation)};
-  NameLog* const names = context->names;
-  if (names == nullptr) return;
-  const std::vector<uint32_t> columns = ColumnNumbersOf(relation);
-  names->targets.push_back(
-      {&name, &alias, IdOf(relation), columns.empty() ? 0 : std::ranges::max(columns)});
 }
 
 }  // namespace
@@ -189,7 +187,7 @@ void NoteTarget(BindContext* context, const ast::QualifiedName& name, const std:
 SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
                                    const ast::QualifiedName& name, const std::string& alias,
                                    std::string_view what, bool only) {
-  SqlResult<Relation> relation = context->view->FindRelation(name.catalog, name.schema, name.name);
+  SqlResult<Relation> relation = LookUpRelation(*context, name);
   if (!relation.has_value()) {
     if (IsNeedsLoading(relation.error())) return std::move(relation).error();
     return Positioned(std::move(relation).error(), name.position);
@@ -197,17 +195,19 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   if (AsSequence(*relation) != nullptr) {
     return errors::Make(sqlstate::kWrongObjectType, "cannot change sequence \"" + name.name + "\"");
   }
-  NoteTarget(context, name, alias, *relation);
+  if (context->log != nullptr) context->log->targets[&name] = {IdOf(*relation), NameOf(*relation)};
   if (const ViewPtr view = AsView(*relation);
       view != nullptr && IsWrittenByTriggers(context, name, *view, what)) {
-    return BindTriggered(context, queries, name, alias, *view, what);
+    ASSIGN_OR_RETURN(ChangeTarget triggered,
+                     BindTriggered(context, queries, name, alias, *view, what));
+    KeepNames(*context, name, *relation, &triggered);
+    return triggered;
   }
   ChangeTarget target;
-  target.names = context->names;
   target.is_qualified = IsStoredTarget(name);
   target.first_use = context->access.uses.size();
   const DescriptorId user = context->user;
-  ast::QualifiedName table = name;
+  ast::QualifiedName table;
   std::string shown = alias;
   if (const ViewPtr view = AsView(*relation)) {
     RETURN_IF_ERROR(CheckMayExpand(*view, *context));
@@ -219,16 +219,18 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
       const bool as_invoker = context->view->AccessOf(one->id).as_invoker;
       context->user = as_invoker ? context->invoker : one->owner;
     }
-    table.schema = kByIdSchema;
-    table.name = std::to_string(target.view->table->id);
-    if (shown.empty()) shown = view->name;
+    table = {.schema = std::string(kByIdSchema),
+             .name = std::to_string(target.view->table->id),
+             .position = name.position};
+    if (shown.empty()) shown = NameOfItem(name, *relation);
   } else {
     RETURN_IF_ERROR(CheckWritable(*AsTable(*relation)));
   }
   // What a view with triggers reads is not written.
   const size_t own_uses = context->access.uses.size() + (context->user == kRootRoleId ? 0 : 1);
-  SqlResult<BoundFrom> from = queries->BindTable(table, {.name = shown, .columns = {}},
-                                                 name.position, only && !target.view.has_value());
+  SqlResult<BoundFrom> from =
+      queries->BindTable(target.view.has_value() ? table : name, {.name = shown, .columns = {}},
+                         name.position, only && !target.view.has_value());
   target.user = std::exchange(context->user, user);
   ASSIGN_OR_RETURN(target.from, std::move(from));
   const bool triggered = target.view.has_value() && target.view->table->is_view;
@@ -240,7 +242,9 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   if (target.view.has_value()) {
     ShowThroughView(context, *target.view, shown, &target.from);
     target.NoteColumns(context, target.from.scope);
+    RETURN_IF_ERROR(NameColumns(*context, name, *relation, 0, &target.from.scope));
   }
+  KeepNames(*context, name, *relation, &target);
   // MERGE asks about the rows that it changes when it knows what becomes of them.
   if (!triggered && (what == "update" || what == "delete from")) {
     const char command = what == "update" ? 'w' : 'd';
@@ -292,27 +296,32 @@ void ChangeTarget::NoteReads(BindContext* context, std::set<uint32_t> numbers) c
   context->access.uses[first_use].read.merge(numbers);
 }
 
-SqlResult<int> ChangeTarget::OrdinalOf(const ast::TargetColumn& column,
-                                       std::string_view what) const {
-  int ordinal = -1;
-  if (view.has_value()) {
-    ASSIGN_OR_RETURN(ordinal, view->OrdinalOf(column.name, what, column.position));
-  } else {
-    ordinal = instance.table->OrdinalOf(column.name);
+std::string ChangeTarget::PresentName(const BindContext& context,
+                                      const std::string& written) const {
+  if (!named.has_value()) return written;
+  for (const ScopeColumn& column : named->columns()) {
+    if (column.name != written || (column.is_new && written_name->resolved != nullptr)) continue;
+    NoteColumnUse(context, column.id);
+    if (context.log != nullptr) context.log->present_names[&written] = column.field_name();
+    return column.field_name();
   }
-  if (ordinal < 0) {
-    return errors::UndefinedColumnOfRelation(column.name, instance.table->name).At(column.position);
-  }
-  if (names != nullptr) names->target_columns.push_back({&column, SourceOf(column.name)});
-  return ordinal;
+  return written;
 }
 
-StoredColumn ChangeTarget::SourceOf(std::string_view name) const {
+SqlResult<int> ChangeTarget::OrdinalOf(const std::string& column, std::string_view what,
+                                       int position) const {
+  if (view.has_value()) return view->OrdinalOf(column, what, position);
+  const int ordinal = instance.table->OrdinalOf(column);
+  if (ordinal >= 0) return ordinal;
+  return errors::UndefinedColumnOfRelation(column, instance.table->name).At(position);
+}
+
+StoredColumn ChangeTarget::SourceOf(std::string_view column) const {
   if (!view.has_value()) {
     const TableDescriptor& table = *instance.table;
-    return {table.id, table.columns[static_cast<size_t>(table.OrdinalOf(name))].id};
+    return {table.id, table.columns[static_cast<size_t>(table.OrdinalOf(column))].id};
   }
-  const auto shown = std::ranges::find(view->columns, name, &ViewTarget::Column::name);
+  const auto shown = std::ranges::find(view->columns, column, &ViewTarget::Column::name);
   return {view->views.front()->id, shown->number};
 }
 
@@ -374,22 +383,30 @@ SqlResult<ExprPtr> ChangeTarget::DefaultForUpdate(int ordinal, std::string_view 
 void ChangeTarget::AddToScope(BindContext* context, const std::vector<ColumnId>& ids, Scope* scope,
                               const std::string& alias) {
   NoteReadable(context, ids);
-  const std::string& name = alias.empty() ? instance.alias : alias;
+  const std::string& shown = alias.empty() ? instance.alias : alias;
+  Scope row;
   if (!view.has_value()) {
-    return AddRowToScope(*instance.table, name, ids, scope,
-                         context->view->SchemaName(instance.table->schema_id));
-  }
-  scope->AddTable(EntryOf(*context, *view, name));
-  for (const ViewTarget::Column& column : view->columns) {
-    const auto [id, is_new] = IdOfShown(context, *view, column, ids, name);
-    if (is_new) {
-      computed_[id] = RemapColumns(column.value,
-                                   [&](int ordinal) { return ids[static_cast<size_t>(ordinal)]; });
+    AddRowToScope(*instance.table, shown, ids, &row,
+                  context->view->SchemaName(instance.table->schema_id));
+  } else {
+    row.AddTable(EntryOf(*context, *view, shown));
+    for (const ViewTarget::Column& column : view->columns) {
+      const auto [id, is_new] = IdOfShown(context, *view, column, ids, shown);
+      if (is_new) {
+        computed_[id] = RemapColumns(
+            column.value, [&](int ordinal) { return ids[static_cast<size_t>(ordinal)]; });
+      }
+      row.Add({.name = column.name,
+               .table = shown,
+               .id = id,
+               .source = SourceIn(*view, column, shown)});
     }
-    scope->Add(
-        {.name = column.name, .table = name, .id = id, .source = SourceIn(*view, column, name)});
+    NoteColumns(context, row);
   }
-  NoteColumns(context, *scope);
+  // BindTarget has done the same without an error.
+  if (named.has_value()) CHECK(NameColumns(*context, *written_name, relation, 0, &row).has_value());
+  scope->AddTable(row.tables()[0]);
+  for (const ScopeColumn& column : row.columns()) scope->Add(column);
 }
 
 void ChangeTarget::ResolveComputed(ExprList* exprs) const {
@@ -460,27 +477,29 @@ SqlStatus BindReturning(BindContext* context, QueryBinder* queries,
     out->names.push_back(name);
     exprs->push_back(std::move(e));
   };
-  std::vector<NameLog::Item> logged;
   for (const ast::SelectItem& item : items) {
     const bool star =
         item.expr->kind == ast::ExprKind::kColumnRef && ast::As<ast::ColumnRef>(*item.expr).star;
     if (star) {
-      RETURN_IF_ERROR(CheckQualifiers(context->view, ast::As<ast::ColumnRef>(*item.expr)));
-      ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns,
-                       scope.Expand(ast::As<ast::ColumnRef>(*item.expr)));
-      logged.push_back({{}, columns});
+      const auto& ref = ast::As<ast::ColumnRef>(*item.expr);
+      RETURN_IF_ERROR(CheckQualifiers(context->view, ref));
+      ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope.Expand(ref));
+      NoteStar(*context, ref, columns, nullptr);
       for (const ScopeColumn& c : columns) {
+        if (c.is_new) continue;
         context->reads.columns.push_back(c.id);
         add(context->columns.Ref(c.id), c.name);
+        if (context->log != nullptr)
+          context->log->NoteOutput(item, c.name,
+                                   context->log->NoteColumn(ref, c, scope, exprs->back()));
       }
       continue;
     }
     ASSIGN_OR_RETURN(ExprPtr e, binder.BindTyped(*item.expr));
     add(std::move(e),
         item.label.empty() ? ResultName(*item.expr, &context->star_names) : item.label);
-    logged.push_back({out->names.back(), {}});
+    if (context->log != nullptr) context->log->NoteOutput(item, out->names.back());
   }
-  if (context->names != nullptr) context->names->lists.push_back({&items, std::move(logged)});
   if (pending.subqueries.empty()) return {};
   std::set<ColumnId> used;
   for (const ExprPtr& e : *exprs) CollectColumns(*e, &used);
@@ -639,8 +658,9 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
     }
     for (size_t i = 0; i < assignment.columns.size(); ++i) {
       const ast::TargetColumn& target = assignment.columns[i];
-      ASSIGN_OR_RETURN(const int ordinal, target_of_set.OrdinalOf(target, "update"));
-      target_of_set.NoteWrites(context, "update", {target_of_set.SourceOf(target.name).number});
+      const std::string name = target_of_set.PresentName(*context, target.name);
+      ASSIGN_OR_RETURN(const int ordinal, target_of_set.OrdinalOf(name, "update", target.position));
+      target_of_set.NoteWrites(context, "update", {target_of_set.SourceOf(name).number});
       const bool part = !target.steps.empty();
       const auto other_part = part ? in_parts.find(ordinal) : in_parts.end();
       if (!seen.insert(ordinal).second && other_part == in_parts.end()) {
@@ -658,17 +678,15 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       const ast::Expr& value = row != nullptr ? *row->fields[i] : *assignment.value;
       ASSIGN_OR_RETURN(ExprPtr bound,
                        value.kind == ast::ExprKind::kDefault && !part
-                           ? target_of_set.DefaultForUpdate(ordinal, target.name, context->view)
+                           ? target_of_set.DefaultForUpdate(ordinal, name, context->view)
                            : BindAssigned(context, binder, value,
                                           values.empty() ? nullptr : std::move(values[i]),
                                           table.columns[static_cast<size_t>(ordinal)], target,
                                           std::move(whole)));
-      if (other_part != in_parts.end()) {
-        out[other_part->second].value = std::move(bound);
-        continue;
-      }
-      if (part) in_parts.emplace(ordinal, out.size());
-      out.push_back({ordinal, std::move(bound)});
+      const size_t at = other_part != in_parts.end() ? other_part->second : out.size();
+      if (at == out.size()) out.push_back({ordinal, nullptr});
+      if (part) in_parts.emplace(ordinal, at);
+      out[at].value = std::move(bound);
     }
   }
   return CoerceAssigned(context, table, std::move(out));

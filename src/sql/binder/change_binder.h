@@ -45,13 +45,19 @@ struct ChangeTarget {
   BoundFrom from;  // the rows that there are, under the alias; its first table is the one to write
   TableInstance instance;
   std::optional<ViewTarget> view;
-  NameLog* names = nullptr;  // BindContext::names
+  // In a definition: its columns, under the names that the statement has for them.
+  std::optional<Scope> named;
+  const ast::QualifiedName* written_name = nullptr;
+  Relation relation;
   // The statement is stored, with the table before each column.
   bool is_qualified = false;
 
+  // Returns the present name of a column that the statement names outside of expressions, and notes
+  // its use. Other methods take such names.
+  std::string PresentName(const BindContext& context, const std::string& written) const;
   // The ordinal of a column that the statement writes. 42703 `column "x" of relation "t" does not
   // exist`; 0A000 for a view's column that is computed.
-  SqlResult<int> OrdinalOf(const ast::TargetColumn& column, std::string_view what) const;
+  SqlResult<int> OrdinalOf(const std::string& column, std::string_view what, int position) const;
   // The value of DEFAULT: the view's, the column's, or its domain's.
   SqlResult<ExprPtr> DefaultFor(int ordinal, CatalogView* catalog) const;
   // The same for SET. Through a view, the defaults of the relations below it do not apply.
@@ -93,7 +99,7 @@ struct ChangeTarget {
   void NoteColumns(BindContext* context, const Scope& scope) const;
   // A column of the relation that the statement names. Its ordinal would not do, because a view can
   // show a column twice. REQUIRES: it exists.
-  StoredColumn SourceOf(std::string_view name) const;
+  StoredColumn SourceOf(std::string_view column) const;
   // All numbers that these columns of the table have in the relation that the statement names.
   std::set<uint32_t> NumbersOf(const std::set<int>& ordinals) const;
 

@@ -11,6 +11,8 @@
 
 namespace steno::sql {
 
+struct LogicalStatement;
+
 // 42501 for the first relation that its user may not use so.
 SqlStatus CheckAccess(const BindContext& context);
 
@@ -36,11 +38,15 @@ SqlStatus RefusePolicies(const BindContext& context, DescriptorId user,
                          const TableDescriptor& table, std::string_view what);
 
 // --- bind_policy.cc ---
-// The condition of a policy as the catalog keeps it: over the table's columns. `name`: of the
-// table, as the statement has it. 0A000 with subqueries that say something of the row.
-SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const ast::QualifiedName& name,
-                                const TableDescriptor& table, const FormatSettings& settings,
-                                CatalogView* view);
+// The condition of a policy as the catalog keeps it: over the table's columns.
+SqlResult<StoredSql> BindPolicy(const ast::Expr& expr, const TableDescriptor& table,
+                                const FormatSettings& settings, CatalogView* view);
+// Binds a condition with subqueries for `log`, which may be null. The result holds what it was
+// bound to, and cannot run.
+SqlResult<LogicalStatement> BindPolicyForTree(const ast::Expr& expr, const TableDescriptor& table,
+                                              const std::string& alias,
+                                              const FormatSettings& settings, CatalogView* view,
+                                              ResolutionLog* log);
 // A stored condition, over ordinals of the table; its subqueries read what `user` may.
 SqlResult<ExprPtr> ConditionOf(BindContext* context, DescriptorId user, const StoredSql& stored,
                                const TableDescriptor& table);

@@ -11,10 +11,9 @@
 #include "sql/binder/expr/row_type.h"
 #include "sql/binder/expr/search_objects.h"
 #include "sql/binder/expr/user_casts.h"
-#include "sql/binder/stored/field_search.h"
-#include "sql/binder/stored/name_log.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/object_literal.h"
+#include "sql/binder/stored/stored_values.h"
 #include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/access/access.h"
 #include "sql/catalog/catalog_view.h"
@@ -65,16 +64,18 @@ Type InputTypeOf(Type target) {
   return target.id == TypeId::kInterval ? target : Type{target.id};
 }
 
-// Whether DateStyle, IntervalStyle or TimeZone may decide what a literal of the type means.
-bool ContainsDatetime(TypeId type) {
-  if (IsTrueArray(type)) return ContainsDatetime(ElementOf(type));
-  if (IsMultirange(type)) return ContainsDatetime(RangeIn(type));
-  return IsDatetime(IsRange(type) ? BoundTypeOf(type) : type);
-}
-
 // Reads a literal of unknown type.
-SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type target,
+SqlResult<ExprPtr> ReadLiteral(BindContext& context, ExprPtr e, Type target,
                                CastContext cast_context, bool implicit) {
+  const TypeId element = IsTrueArray(target.id) ? ElementOf(target.id) : target.id;
+  if (!e->value.is_null() && (IsReg(element) || IsSearchName(element))) {
+    // A stored tree has the objects by their ids.
+    if (const std::optional<std::string> ids = StoredTextOf(context, *e, target)) {
+      auto by_id = std::make_shared<Expr>(*e);
+      by_id->value = Datum::String(*ids);
+      e = std::move(by_id);
+    }
+  }
   auto constant = std::make_shared<Expr>(*e);
   constant->type = target;
   if (e->value.is_null()) return ExprPtr(std::move(constant));
@@ -94,7 +95,7 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
     // Names of objects are looked up when the statement runs.
     constant->type = Type{TypeId::kText};
     constant->flag = true;  // see IsObjectLiteral
-    if (context.mode.in_stored_text && !context.mode.prints() && context.view != nullptr) {
+    if (context.mode.in_definition() && !context.mode.prints() && context.view != nullptr) {
       ASSIGN_OR_RETURN(
           std::string name,
           QualifyStoredLiteral(target.id, std::string(e->value.as_string()), context.view));
@@ -111,80 +112,42 @@ SqlResult<ExprPtr> ReadLiteral(BindContext& context, const ExprPtr& e, Type targ
     const Cast length{target.id, target.id, CastContext::kImplicit, nullptr};
     return MakeCast(context, std::move(whole), length, target, cast_context, implicit);
   }
-  bool used_now = false;
-  FormatSettings settings = *context.settings;
-  settings.used_now = &used_now;
-  SqlResult<Datum> value = TextIn(bare, e->value.as_string(), settings);
-  if (used_now) context.traits.cacheable = false;
+  SqlResult<Datum> value = ReadValue(context, *e, bare);
   if (!value.has_value()) return Positioned(std::move(value).error(), e->position);
   SqlResult<Datum> cut = ApplyTypmod(target, *std::move(value), cast_context);
   if (!cut.has_value()) return std::move(cut).error();  // as from a cast that runs: no position
   constant->value = *std::move(cut);
-  // Readers of a stored query may have other settings.
-  if (context.names != nullptr && (IsOwnType(target.id) || ContainsDatetime(target.id))) {
-    const auto literal = context.names->literals.find(e->position);
-    if (literal != context.names->literals.end()) {
-      context.names->values.push_back({literal->second, TextForMessage(target, constant->value)});
-    }
-  }
   return ExprPtr(std::move(constant));
 }
 
-// Returns null unless `target` is a composite type with as many fields as the row.
-const std::vector<TypeField>* FieldsForRow(const BindContext& context, const Expr& row,
-                                           TypeId target) {
-  const OwnTypes* const types = context.settings->own_types;
-  const std::vector<TypeField>* const fields = types == nullptr ? nullptr : types->FieldsOf(target);
-  return fields != nullptr && fields->size() == row.args.size() ? fields : nullptr;
-}
-
-// The cast of ROW(..) reads the literals in it only when it runs, with the settings of that time.
-SqlStatus LogFieldLiterals(BindContext& context, const Expr& row, TypeId target) {
-  const std::vector<TypeField>* const fields = FieldsForRow(context, row, target);
-  if (fields == nullptr) return {};
-  for (size_t i = 0; i < fields->size(); ++i) {
-    const ExprPtr& field = row.args[i];
-    const Type type = (*fields)[i].type;
-    if (field->kind == ExprKind::kRow) RETURN_IF_ERROR(LogFieldLiterals(context, *field, type.id));
-    const bool is_literal = IsConstant(*field) && field->type.id == TypeId::kText &&
-                            context.names->literals.contains(field->position);
-    if (!is_literal || !(IsOwnType(type.id) || ContainsDatetime(type.id))) continue;
-    RETURN_IF_ERROR(ReadLiteral(context, field, type, CastContext::kExplicit, /*implicit=*/true));
-  }
-  return {};
-}
-
-// The same for an expression that is about to be stored: its labels have to follow renames.
-SqlResult<ExprPtr> WithOwnLiteralsRead(BindContext& context, const ExprPtr& e, TypeId target) {
-  const std::vector<TypeField>* const fields = FieldsForRow(context, *e, target);
-  if (fields == nullptr) return e;
-  auto row = std::make_shared<Expr>(*e);
-  for (size_t i = 0; i < fields->size(); ++i) {
-    ExprPtr& field = row->args[i];
-    const Type type = (*fields)[i].type;
-    if (field->kind == ExprKind::kRow) {
-      ASSIGN_OR_RETURN(field, WithOwnLiteralsRead(context, field, type.id));
-    } else if (IsOwnType(type.id) && IsConstant(*field) && field->type.id == TypeId::kText) {
-      ASSIGN_OR_RETURN(
-          field, ReadLiteral(context, field, type, CastContext::kExplicit, /*implicit=*/true));
-    }
-  }
-  return ExprPtr(std::move(row));
-}
-
-// A stored ROW(..)::type has NULL for the attributes that the type has gained since.
-SqlResult<ExprPtr> WithAddedFields(const BindContext& context, const ExprPtr& e, TypeId target) {
-  const bool runs_stored = context.mode.in_stored_text && !context.mode.prints();
-  if (!runs_stored || context.view == nullptr || e->kind != ExprKind::kRow || !e->value.is_null() ||
-      !IsComposite(target)) {
+// The cast of ROW(..) goes by position, and reads the literals in it only when it runs. So a
+// definition arranges the fields, and reads those literals now. Arrays pass this on to their rows.
+SqlResult<ExprPtr> WithFieldsOfDefinition(BindContext& context, const ExprPtr& e, TypeId target) {
+  const bool is_definition = context.mode.in_definition() || context.resolutions != nullptr;
+  if (!is_definition || context.view == nullptr || !IsOwnType(target) || e->type.id == target)
     return e;
+  if (e->kind == ExprKind::kArray && IsTrueArray(target)) {
+    auto array = std::make_shared<Expr>(*e);
+    for (ExprPtr& item : array->args) {
+      const TypeId type = item->kind == ExprKind::kArray ? target : ElementOf(target);
+      ASSIGN_OR_RETURN(item, WithFieldsOfDefinition(context, item, type));
+    }
+    return ExprPtr(std::move(array));
   }
+  if (e->kind != ExprKind::kRow || !e->value.is_null() || !IsComposite(target)) return e;
   ASSIGN_OR_RETURN(const TypePtr type,
                    context.view->FindType(static_cast<DescriptorId>(EnumOf(target))));
-  if (type == nullptr || type->fields.size() <= e->args.size()) return e;
-  auto row = std::make_shared<Expr>(*e);
-  for (size_t i = e->args.size(); i < type->fields.size(); ++i)
-    row->args.push_back(MakeNull(type->fields[i].type));
+  if (type == nullptr) return e;
+  ASSIGN_OR_RETURN(const ExprPtr arranged, WithPresentFields(context, e, *type));
+  if (arranged->args.size() != type->fields.size()) return e;
+  auto row = std::make_shared<Expr>(*arranged);
+  for (size_t i = 0; i < row->args.size(); ++i) {
+    ExprPtr& field = row->args[i];
+    const Type wanted = type->fields[i].type;
+    ASSIGN_OR_RETURN(field, ReadsFieldEarly(context, *field, wanted)
+                                ? ReadLiteral(context, field, wanted, CastContext::kExplicit, true)
+                                : WithFieldsOfDefinition(context, field, wanted.id));
+  }
   return ExprPtr(std::move(row));
 }
 
@@ -202,10 +165,8 @@ ExprPtr DecideParameter(BindContext& context, const ExprPtr& e, Type target) {
 
 SqlResult<ExprPtr> ConvertToBase(BindContext& context, ExprPtr e, Type target,
                                  CastContext cast_context, bool implicit) {
-  if (context.field_search != nullptr)
-    RETURN_IF_ERROR(context.field_search->CheckCast(*e, target.id, context.view));
-  if (e->kind == ExprKind::kRow) {
-    ASSIGN_OR_RETURN(e, WithAddedFields(context, e, target.id));
+  if (e->kind == ExprKind::kRow || e->kind == ExprKind::kArray) {
+    ASSIGN_OR_RETURN(e, WithFieldsOfDefinition(context, e, target.id));
   }
   if (e->type.id == TypeId::kUnknown && target.id != TypeId::kUnknown) {
     if (IsConstant(*e)) return ReadLiteral(context, e, target, cast_context, implicit);
@@ -230,12 +191,6 @@ SqlResult<ExprPtr> ConvertToBase(BindContext& context, ExprPtr e, Type target,
     auto record = std::make_shared<Expr>(*e);
     record->type = target;
     return ExprPtr(std::move(record));
-  }
-  if (context.names != nullptr && e->kind == ExprKind::kRow) {
-    RETURN_IF_ERROR(LogFieldLiterals(context, *e, target.id));
-  }
-  if (context.mode.purpose == TextMode::Purpose::kDefine && e->kind == ExprKind::kRow) {
-    ASSIGN_OR_RETURN(e, WithOwnLiteralsRead(context, e, target.id));
   }
   ASSIGN_OR_RETURN(ExprPtr by_user, ApplyUserCast(context, e, target, cast_context));
   if (by_user != nullptr) return by_user;

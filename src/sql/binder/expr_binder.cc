@@ -15,15 +15,16 @@
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/stack_guard.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/binder/stored/relation_constant.h"
 #include "sql/binder/stored/table_oid.h"
-#include "sql/binder/stored/whole_rows.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
+#include "sql/parser/ast_print.h"
 #include "sql/types/bit_string.h"
 #include "sql/types/compare.h"
 #include "sql/types/errors.h"
@@ -108,13 +109,18 @@ const ScopeColumn* FindRowOid(const ast::ColumnRef& e, const Scope& scope) {
   return found.has_value() ? *found : nullptr;
 }
 
+void NoteOwnSystemColumn(const BindContext& context, const ast::ColumnRef& e,
+                         const ScopeTable* table) {
+  if (context.resolutions == nullptr) return;
+  if (const std::optional<Reference> row = context.resolutions->OwnRowOf(table))
+    context.resolutions->Note(e.resolved, {*row, OwnColumnNamed(e.names.back())});
+}
+
 // A view's definition has to show the column's name, and not how its value is computed.
 // REQUIRES: `table` is an element of `scope` or of one of its parents.
 ExprPtr NoteSystemColumn(const BindContext& context, const ast::ColumnRef& e,
                          const ScopeTable& table, const Scope& scope, const ExprPtr& value) {
-  if (context.names != nullptr && e.names.size() > 1) {
-    context.names->columns.push_back({&e, {table.oid, 0, !table.schema.empty()}, ""});
-  }
+  NoteOwnSystemColumn(context, e, &table);
   if (context.log == nullptr) return value;
   const Scope* home = &scope;
   const auto is_table = [&table](const ScopeTable& one) { return &one == &table; };
@@ -131,6 +137,7 @@ SqlResult<ExprPtr> ExprBinder::Bind(const ast::Expr& e) {
   const StackGuard stack;
   if (stack.exceeded()) return errors::StatementTooComplex();
   const StoredTextScope stored(&context_, e.is_stored);
+  const TreeScope tree(&context_, e.resolved);
   if (context_.log == nullptr) return BindNode(e);
   ASSIGN_OR_RETURN(ExprPtr bound, BindNode(e));
   const Pending* owner = pending_;
@@ -239,11 +246,10 @@ SqlResult<ExprPtr> ExprBinder::BindLiteral(const ast::Literal& e) {
       value = Datum::Bool(e.text == "true");
       break;
     case LiteralType::kString:
-      if (context_.mode.purpose == TextMode::Purpose::kDefine || context_.names != nullptr) {
+      if (context_.resolutions != nullptr && !e.is_stored) {
         RETURN_IF_ERROR(WithPosition(CheckNoMarker(e.text), e.position));
       }
       value = Datum::String(e.text);
-      if (context_.names != nullptr) context_.names->literals[e.position] = &e;
       break;
     case LiteralType::kInteger:
     case LiteralType::kNumeric: {
@@ -271,10 +277,22 @@ SqlResult<ExprPtr> ExprBinder::BindLiteral(const ast::Literal& e) {
   return At(MakeConstant(type, std::move(value)), e.position);
 }
 
+// The name has not been that of a column in FROM.
+SqlResult<ExprPtr> ExprBinder::BindResolvedName(const ast::ColumnRef& e) {
+  using enum Reference::Kind;
+  const bool is_call = e.resolved->Find(kCallOnRow) != nullptr && !e.star;
+  if (!is_call && e.resolved->Find(kParameter) == nullptr)
+    return e.resolved->Find(kOwnRow) != nullptr ? BindOwnRow(e) : BindWholeRow(e);
+  ASSIGN_OR_RETURN(ExprPtr value, is_call ? BindCallOnRow(e) : FindVariable(e));
+  if (value == nullptr) return errors::UndefinedColumn(ToSql(e)).At(e.position);
+  return value;
+}
+
 SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
+  if (e.resolved != nullptr && !e.resolved->own.empty()) return BindResolvedName(e);
   if (e.star) return BindWholeRow(e);
   if (scope_ == nullptr || options_.prefers_variables) {
-    ASSIGN_OR_RETURN(ExprPtr variable, FindVariable(e.names, e.position));
+    ASSIGN_OR_RETURN(ExprPtr variable, FindVariable(e));
     if (variable != nullptr) return variable;
   }
   // The word is not reserved, since columns and variables of earlier releases may have the name.
@@ -309,8 +327,10 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     // A table's name alone stands for its row.
     if (e.names.size() == 1 && FindTable(e.names[0]) != nullptr) return BindWholeRow(e);
     if (is_system_user) return AsKeyword(MakeCall(e.names[0], {}, e.position));
-    if (const auto* table = TableOfStoredOid(e, *scope_, options_.construct))
+    if (const auto* table = TableOfStoredOid(e, *scope_, options_.construct)) {
+      NoteOwnSystemColumn(context_, e, &scope_->tables()[0]);
       return MakeTableOid(table->id, e.position);
+    }
     if (IsSystemColumnName(e.names.back()) || e.names.back() == kHiddenKeyName) {
       ASSIGN_OR_RETURN(const ScopeTable* table, scope_->TableOf(e));
       if (table != nullptr) {
@@ -321,16 +341,12 @@ SqlResult<ExprPtr> ExprBinder::BindColumn(const ast::ColumnRef& e) {
     }
   }
   if (!found.has_value() && found.error().sqlstate == sqlstate::kUndefinedColumn &&
-      e.names.size() == 2 && context_.names == nullptr && FindTable(e.names[0]) != nullptr) {
+      e.names.size() == 2 && context_.mode.tree == nullptr && FindTable(e.names[0]) != nullptr) {
     ASSIGN_OR_RETURN(ExprPtr call, BindCallOnRow(e));
     if (call != nullptr) return call;
   }
   if (!found.has_value()) return std::move(found).error();
-  if (context_.names != nullptr) {
-    const ScopeColumn& column = **found;
-    context_.names->columns.push_back(
-        {&e, column.source, IsReached(*scope_, column) ? column.table : ""});
-  }
+  NoteColumnRef(context_, e, **found);
   context_.reads.columns.push_back((*found)->id);
   ExprPtr column = At(context_.columns.Ref((*found)->id), e.position);
   return context_.log == nullptr ? column : context_.log->NoteColumn(e, **found, *scope_, column);
@@ -351,9 +367,10 @@ SqlResult<ExprPtr> ExprBinder::BindParameter(const ast::Parameter& e) {
 
 SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
   TypePtr domain;
-  SqlResult<Type> known = BindType(
-      e.type, context_.view, &domain,
-      context_.names == nullptr && !context_.mode.prints() ? RowTypes::kAll : RowTypes::kPermanent);
+  SqlResult<Type> known =
+      LookUpType(context_, e.type, &domain,
+                 context_.resolutions == nullptr && !context_.mode.prints() ? RowTypes::kAll
+                                                                            : RowTypes::kPermanent);
   if (!known.has_value()) {
     const bool may_be_row = e.operand->kind == ast::ExprKind::kRow ||
                             (e.operand->kind == ast::ExprKind::kLiteral &&
@@ -365,15 +382,8 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
     return row;
   }
   const Type type = *known;
-  if (context_.names != nullptr && (domain != nullptr || IsOwnType(type.id))) {
-    const DescriptorId id =
-        domain != nullptr ? StoredDomainOf(domain->id) : static_cast<DescriptorId>(EnumOf(type.id));
-    const bool is_array = domain != nullptr ? IsDomainArray(domain->id) : IsTrueArray(type.id);
-    const bool names_array = is_array && e.type.array_bounds.empty();
-    context_.names->types.push_back({&e.type, id, names_array});
-  }
   if (e.operand->kind == ast::ExprKind::kArray && IsTrueArray(type.id) &&
-      (context_.mode.purpose != TextMode::Purpose::kRewrite ||
+      (context_.mode.purpose != TextMode::Purpose::kRewrite || !e.is_stored ||
        ast::As<ast::ArrayExpr>(*e.operand).elements.empty())) {
     ASSIGN_OR_RETURN(ExprPtr array, BindArray(ast::As<ast::ArrayExpr>(*e.operand), type));
     ASSIGN_OR_RETURN(array, ExplicitCast(context_, std::move(array), type, e.position));
@@ -392,23 +402,18 @@ SqlResult<ExprPtr> ExprBinder::BindTypeCast(const ast::TypeCast& e) {
     return ExplicitCast(context_, std::move(text), type, e.position);
   }
   ASSIGN_OR_RETURN(ExprPtr operand, Bind(*e.operand));
-  const bool only_runs =
-      !context_.mode.prints() && context_.names == nullptr && context_.log == nullptr;
+  const bool only_runs = !context_.mode.prints() && context_.log == nullptr;
   if (only_runs && domain != nullptr && operand->domain == domain->id)
     return CoerceToDomain(context_, std::move(operand), {type, domain->id});
   if (context_.log != nullptr && domain == nullptr && operand->domain != 0 && operand->type == type)
     return context_.log->NoteDomain(e, 0, operand);
-  ASSIGN_OR_RETURN(ExprPtr value,
-                   ApplyUserCast(context_, operand, type, CastContext::kExplicit, &e));
+  ASSIGN_OR_RETURN(ExprPtr value, ApplyUserCast(context_, operand, type, CastContext::kExplicit));
   if (value == nullptr) {
     ASSIGN_OR_RETURN(value, ExplicitCast(context_, std::move(operand), type, e.position));
   }
-  if (context_.names != nullptr && domain == nullptr)
-    context_.names->missing_casts.erase(e.operand.get());
-  if (context_.names != nullptr && type.id == TypeId::kRegClass) {
+  // An expression may name a relation that does not exist yet, such as its own table.
+  if (context_.resolutions != nullptr && !context_.mode.prints() && !e.is_stored) {
     ASSIGN_OR_RETURN(value, LookUpRelation(context_, std::move(value)));
-  } else if (context_.names != nullptr && domain == nullptr) {
-    RETURN_IF_ERROR(LogObjectLiteral(context_, *value));
   }
   if (domain == nullptr) return WithDomain(std::move(value), 0);
   if (context_.log != nullptr) return context_.log->NoteDomain(e, domain->id, value);
@@ -590,28 +595,13 @@ SqlResult<ExprPtr> ExprBinder::BindCollate(const ast::CollateExpr& e) {
                                     FormatType(operand->type))
         .At(e.position);
   }
-  // Stored text has the collations of users by their ids.
-  const bool is_built_in = e.is_stored && FindCollation(e.collation, nullptr).has_value();
-  ASSIGN_OR_RETURN(
-      const FoundCollation found,
-      WithPosition(FindCollation(e.collation, is_built_in ? nullptr : context_.view), e.position));
-  if (context_.names != nullptr && found.oid >= kFirstUserId) {
-    context_.names->collations.push_back({&e, found.oid, found.rules});
-  }
+  ASSIGN_OR_RETURN(const FoundCollation found,
+                   WithPosition(LookUpCollation(context_, e.collation, e.resolved), e.position));
   return MakeCollate(std::move(operand), found.oid, found.rules, e.position);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindRow(const ast::RowExpr& e) {
-  if (IsRowList(e)) {
-    auto row = NewNode(ExprKind::kRow, Type{TypeId::kRecord}, {}, e.position);
-    std::vector<Datum> names;
-    for (size_t i = 0; i + 1 < e.fields.size(); ++i) {
-      ASSIGN_OR_RETURN(row->args.emplace_back(), Bind(*e.fields[i]));
-      names.push_back(Datum::String(ast::As<ast::ColumnRef>(*e.fields[i]).names.back()));
-    }
-    row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
-    return ExprPtr(std::move(row));
-  }
+  if (IsRowList(e)) return BindRowList(e);
   ASSIGN_OR_RETURN(ExprList fields, BindFields(e));
   for (ExprPtr& field : fields) {
     ASSIGN_OR_RETURN(field, LeaveOpen(context_, std::move(field)));

@@ -173,6 +173,7 @@ class ExprBinder {
 
   SqlResult<ExprPtr> BindLiteral(const ast::Literal& e);
   SqlResult<ExprPtr> BindColumn(const ast::ColumnRef& e);
+  SqlResult<ExprPtr> BindResolvedName(const ast::ColumnRef& e);
   // expr_binder_system.cc
   ExprList FieldsOfRow(const ScopeTable& table, bool key);
   SqlResult<ExprPtr> SystemColumn(const ScopeTable& table, std::string_view name, int position);
@@ -192,16 +193,24 @@ class ExprBinder {
 
   // expr_binder_parts.cc
   const ScopeTable* FindTable(const std::string& alias) const;
+  // For a node of a stored tree that has Reference::Kind::kOwnRow.
+  SqlResult<ExprPtr> BindOwnRow(const ast::Expr& e);
+  SqlResult<ExprPtr> BindRowList(const ast::RowExpr& e);
   SqlResult<ExprPtr> BindWholeRow(const ast::ColumnRef& e);
   // REQUIRES: IsStar(e).
   SqlResult<ExprList> ExpandStar(const ast::Expr& e);
-  // For who stores the query, or writes it out: (t).a, bound to `value`, is a column of t.
-  ExprPtr NoteField(const ast::Indirection& e, ExprPtr value);
+  // For who writes the query out: (t).a, bound to `value`, is a column of t.
+  ExprPtr NoteField(const ast::Indirection& e, const ExprPtr& row, ExprPtr value);
   SqlResult<ExprPtr> BindIndirection(const ast::Indirection& e);
   SqlResult<ExprPtr> BindExpandArray(const ast::FunctionCall& e);
   // jsonb_populate_record(row, document), and the same of json.
   SqlResult<ExprPtr> PopulatedRow(const ExprPtr& row, const ExprPtr& document, int position);
   SqlResult<ExprPtr> BindField(const ExprPtr& value, const std::string& name, int position);
+  // The same for the name of `node`, and for its star. They follow a definition's fields.
+  SqlResult<ExprPtr> SelectField(const ExprPtr& value, const std::string& name,
+                                 const ast::Resolution& node, int position);
+  SqlResult<std::vector<NamedField>> SelectFields(const ExprPtr& value, const ast::Resolution& node,
+                                                  int position);
   SqlResult<ExprPtr> AssignField(const ExprPtr& whole, const ast::TargetColumn& target,
                                  std::span<const ast::Indirection::Step> steps, ExprPtr value);
   // What is left of the way to the part that gets the value.
@@ -263,7 +272,7 @@ class ExprBinder {
   SqlResult<ExprPtr> PlaceSet(ExprPtr call, const std::string& name);
 
   // bind_variable.cc; null: there is no such variable
-  SqlResult<ExprPtr> FindVariable(const ast::Names& names, int position);
+  SqlResult<ExprPtr> FindVariable(const ast::ColumnRef& e);
   SqlResult<ExprPtr> FindArgument(int number, int position);
   SqlResult<ExprPtr> ChooseVariable(const ast::ColumnRef& e, bool is_column);
   SqlResult<bool> HidesParameter(const ast::ColumnRef& e, const SqlError& not_a_column);

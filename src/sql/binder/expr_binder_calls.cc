@@ -2,6 +2,7 @@
 #include <set>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr/collations.h"
@@ -16,7 +17,7 @@
 #include "sql/binder/routine/call_resolver.h"
 #include "sql/binder/routine/routine_access.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/new_syntax.h"
 #include "sql/binder/stored/relation_constant.h"
 #include "sql/binder/upgrade/old_patterns.h"
@@ -218,11 +219,6 @@ ExprList ExprsOf(const AggregateCall& call) {
   return exprs;
 }
 
-// For a call that will be stored: older nodes find the functions of citext only in pg_catalog.
-static void KeepReadableByOlderNodes(const ast::FunctionCall& e) {
-  if (HasCitextOverload(e.name[1])) const_cast<ast::Names&>(e.name)[0] = "pg_catalog";
-}
-
 SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
   const std::string& name = e.name.back();
   if (e.name.size() > 2) return Unsupported("functions of other databases are", e.position);
@@ -244,9 +240,10 @@ SqlResult<ExprPtr> ExprBinder::BindCall(const ast::FunctionCall& e) {
     if (routine != nullptr) return routine;
     // Dumps name extensions' functions where PostgreSQL has them: public.uuid_generate_v4().
     ASSIGN_OR_RETURN(const bool of_extension,
-                     NamesExtensionFunction(e.name[0], name, context_.view));
+                     e.resolved != nullptr
+                         ? SqlResult<bool>(true)
+                         : NamesExtensionFunction(e.name[0], name, context_.view));
     if (!of_extension) return NoneInSchema(e);
-    if (context_.names != nullptr) KeepReadableByOlderNodes(e);
     if (FindAggregates(name).empty()) return BindFunction(e, name);
   }
   if (e.name == ast::Names{"grouping"}) return BindGrouping(e);
@@ -283,16 +280,25 @@ SqlResult<ExprPtr> ExprBinder::BindCallOnRow(const ast::ColumnRef& e) {
   row->names = {e.names[0]};
   row->star = true;
   row->position = e.position;
+  row->resolved = e.resolved;
+  const ast::Resolution& of_row = row->resolved;
   ast::FunctionCall call;
   call.name = {e.names[1]};
   call.args.emplace_back().value = std::move(row);
   call.position = e.position;
   call.is_stored = e.is_stored;
+  call.resolved = e.resolved;
   // The log must not point to these nodes.
-  const Unnoted unnoted(&context_);
+  const ScopedValue unlogged(&context_.log, static_cast<QueryLog*>(nullptr));
   // It is never a cast, so that t.name does not turn a row into a string.
   const bool names_type = TypeByName(e.names[1]).has_value();
   SqlResult<ExprPtr> bound = names_type ? BindRoutineCall(call) : BindCall(call);
+  if (ResolutionLog* const log = context_.resolutions) {
+    const ast::Resolution mark;
+    log->Note(mark, {{Reference::Kind::kCallOnRow}});
+    for (const ast::Resolution* const made : {&mark, &of_row, &std::as_const(call.resolved)})
+      log->MoveNotes(*made, e.resolved);
+  }
   if (bound.has_value() || IsNeedsLoading(bound.error())) return bound;
   const std::string& state = bound.error().sqlstate;
   const bool is_found =
@@ -530,9 +536,10 @@ SqlResult<ExprPtr> ExprBinder::BindBuiltInCall(const ast::FunctionCall& e, const
 }
 
 SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, int position) {
-  SqlResult<ResolvedCall> resolved = context_.mode.in_stored_text
-                                         ? ResolveStoredCall(name, TypesOf(args))
-                                         : ResolveFunction(name, TypesOf(args));
+  const std::vector<TypeId> types = TypesOf(args);
+  SqlResult<ResolvedCall> resolved = KeepBuiltInChoice(
+      context_, name, /*is_operator=*/false, types,
+      context_.mode.in_stored_text ? ResolveStoredCall(name, types) : ResolveFunction(name, types));
   if (!resolved.has_value()) RETURN_IF_ERROR(CheckMayCallMissing(name, context_.view));
   // PostgreSQL gives no position where a polymorphic type stays open.
   if (!resolved.has_value() && resolved.error().sqlstate == sqlstate::kDatatypeMismatch) {
@@ -559,7 +566,8 @@ SqlResult<ExprPtr> ExprBinder::MakeCall(const std::string& name, ExprList args, 
   // format_type() can do without the catalog, but then knows only the built-in types.
   if (call.function->needs_catalog || name == "format_type") {
     context_.traits.needs_system_catalog = true;
-    const bool will_run = context_.will_run && !context_.mode.prints() && context_.names == nullptr;
+    const bool will_run =
+        context_.will_run && !context_.mode.prints() && context_.resolutions == nullptr;
     if (will_run && context_.view != nullptr) context_.view->NoteCatalogCall();
   }
   context_.traits.server_topics |= call.function->server_topics;

@@ -12,8 +12,8 @@
 #include "sql/binder/expr/user_operators.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/routine/routine_access.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/new_syntax.h"
-#include "sql/binder/stored/whole_rows.h"
 #include "sql/binder/upgrade/old_patterns.h"
 #include "sql/expr/collate.h"
 #include "sql/expr/function.h"
@@ -28,7 +28,12 @@ constexpr Type kPredicateType{TypeId::kBool};
 SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::string_view name,
                                                std::span<const TypeId> types, int position) {
   SqlResult<ResolvedCall> call = WithPosition(
-      WithUserCasts(context, [&] { return ResolveOperatorCall(name, types); }), position);
+      WithUserCasts(context,
+                    [&] {
+                      return KeepBuiltInChoice(context, name, /*is_operator=*/true, types,
+                                               ResolveOperatorCall(name, types));
+                    }),
+      position);
   if (call.has_value() && call->function->added_in > kOldestServedFormat) {
     RETURN_IF_ERROR(
         CheckNewSyntax(context.view, call->function->added_in, "operator " + std::string(name)));

@@ -6,8 +6,8 @@
 
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
-#include "sql/binder/stored/name_log.h"
-#include "sql/binder/stored/whole_rows.h"
+#include "sql/binder/expr/known_row.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/expr/function.h"
 #include "sql/types/compare.h"
 #include "sql/types/evaluation_scope.h"
@@ -178,8 +178,8 @@ bool Grouping::DependsOnGroups(ColumnId id) const {
       return grouped(
           instance.columns[static_cast<size_t>(instance.table->OrdinalOf(part.column_id))]);
     });
-    if (has_key && context_.names != nullptr)
-      context_.names->grouped_by_key.insert(instance.table->id);
+    if (has_key && context_.resolutions != nullptr)
+      context_.resolutions->NoteAnswer({Reference::Kind::kGroupedByKey, instance.table->id}, {});
     return has_key;
   }
   return false;

@@ -41,6 +41,7 @@ ExprPtr Substitute(const ExprPtr& e, const Expr& part, const ExprPtr& value) {
 
 SqlResult<BoundQuery> QueryBinder::BindQuery(const ast::Query& query, const Scope* parent,
                                              Options options) {
+  const TreeScope tree(&context_, query.resolved);
   const ColumnId outer =
       std::exchange(first_column_, static_cast<ColumnId>(context_.columns.size()));
   SqlResult<BoundQuery> bound =

@@ -55,6 +55,11 @@ const ScopeTable* Scope::FindTable(std::string_view schema, std::string_view ali
   return it == tables_.end() ? nullptr : &*it;
 }
 
+const ScopeTable* Scope::FindAlias(std::string_view alias) const {
+  const ScopeTable* const own = FindTable({}, alias);
+  return own != nullptr || parent_ == nullptr ? own : parent_->FindAlias(alias);
+}
+
 bool Scope::HasTable(std::string_view alias) const {
   return FindTable({}, alias) != nullptr;
 }
@@ -198,6 +203,7 @@ SqlStatus Scope::Append(const Scope& other) {
 }
 
 SqlStatus CheckQualifiers(const CatalogView* view, const ast::ColumnRef& ref) {
+  if (ref.resolved != nullptr) return {};
   const size_t qualifiers = ref.names.size() - (ref.star || ref.names.empty() ? 0 : 1);
   const bool here = qualifiers < 3 || (qualifiers == 3 &&
                                        (view == nullptr || ref.names[0] == view->scope().database));

@@ -28,10 +28,18 @@ struct ScopeColumn {
   // Shown by `*`, found by its bare name: not one of the two sides of a merged column.
   bool in_star = true;
   bool bare = true;
-  // It was added after the stored query was defined. Only the table's whole row includes it.
+  // The stored query does not use it, or is older. Only the table's whole row includes it.
   bool is_new = false;
   // The stored query that names its table writes the table before each of its columns.
   bool is_qualified = false;
+  // In a stored tree: whether `name` is an alias, and the column's own name if that is another.
+  bool is_aliased = false;
+  std::string present_name = {};
+
+  // As a field of the table's whole row.
+  const std::string& field_name() const {
+    return is_aliased || present_name.empty() ? name : present_name;
+  }
 };
 
 // A member of FROM under its alias.
@@ -48,6 +56,9 @@ struct ScopeTable {
   bool bare = true;
   // Whether it is the query that is being defined: a recursive reference.
   bool recursive = false;
+  // Whether a definition keeps the names of its columns (stored/lookups.h). Its whole row then
+  // has whatever columns there are, and needs none of them.
+  bool keeps_names = false;
   // Whether it is a function that gives plain values: its name stands for the value, not for a row.
   bool plain_value = false;
   // For system columns: what the table's row is made of. The ids of its columns follow each other
@@ -102,6 +113,8 @@ class Scope {
   // Notes that its only table is a function that gives plain values.
   void SetPlainValue() { tables_.back().plain_value = true; }
   const Scope* parent() const { return parent_; }
+  // The innermost table of that name; null if there is none.
+  const ScopeTable* FindAlias(std::string_view alias) const;
   // Members of FROM that stand before and cannot be referred to, for an error that says so.
   void set_unseen(const Scope* unseen) { unseen_ = unseen; }
 

@@ -6,12 +6,11 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/stored/define_expression.h"
+#include "sql/binder/stored/open.h"
 #include "sql/binder/stored/table_oid.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/expr/expr_printer.h"
 #include "sql/expr/function.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/expr/system/identity_value.h"
 #include "sql/parser/parser.h"
 #include "sql/types/text/collation.h"
@@ -24,6 +23,9 @@ namespace {
 SqlResult<ExprPtr> BindAlone(BindContext* context, const ast::Expr& expr, const Scope* scope,
                              std::string_view construct) {
   context->parameters.allowed = false;
+  // The caller's conversion belongs to the tree too.
+  context->mode.tree = expr.resolved.get();
+  if (expr.resolved != nullptr) context->mode.in_stored_text = expr.is_stored;
   Pending pending;
   ExprBinder binder(context, scope, nullptr, &pending, {.construct = construct});
   return binder.Bind(expr);
@@ -59,67 +61,37 @@ SqlResult<ExprPtr> BindCheckWith(BindContext* context, const ast::Expr& expr,
   return CoerceToBool(*context, std::move(bound), "CHECK");
 }
 
+SqlResult<ExprPtr> DefineCheck(const ast::Expr& expr, const TableDescriptor& table, bool by_id,
+                               ExpressionDefiner* definer, StoredSql* text,
+                               std::vector<uint32_t>* column_ids) {
+  ASSIGN_OR_RETURN(ExprPtr bound, definer->Bind(expr, kCheckConstruct));
+  ASSIGN_OR_RETURN(bound, CoerceToBool(definer->context(), std::move(bound), "CHECK"));
+  ASSIGN_OR_RETURN(const StoredSql tree, definer->TreeOf(expr, bound));
+  ASSIGN_OR_RETURN(*text, by_id ? definer->ConditionForCluster(tree) : definer->ForCluster(tree));
+  std::set<int> used;
+  CollectColumns(*bound, &used);
+  column_ids->clear();
+  for (const int ordinal : used)
+    column_ids->push_back(table.columns[static_cast<size_t>(ordinal)].id);
+  return bound;
+}
+
 SqlResult<ExprPtr> ReadCheck(BindContext* context, const StoredSql& stored,
                              const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(stored));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, OpenExpression(stored));
   return BindCheckWith(context, *parsed, table);
-}
-
-// What the catalog is about to store must mean the same when it is read: else every later statement
-// on the table would fail, or test another column. `read`: what reading it has come to.
-SqlError CannotStore(const StoredSql& text, const SqlResult<ExprPtr>& read) {
-  if (!read.has_value() && IsNeedsLoading(read.error())) return read.error();
-  return errors::FeatureNotSupported("an expression that is stored as " + SqlForMessage(text) +
-                                     " is not supported");
-}
-
-// Returns a composite constant as ROW(..)::type, and an array of them as ARRAY[..]. Stored text is
-// read without the fields of composite types, which their literals would need.
-ExprPtr WithRowConstructors(const ExprPtr& e) {
-  if (!IsConstant(*e) || e->value.is_null()) return e;
-  auto made = std::make_shared<Expr>();
-  made->type = e->type;
-  if (IsTrueArray(e->type.id) && IsComposite(ElementOf(e->type.id))) {
-    const ArrayValue& array = e->value.as_array();
-    if (array.dimensions.size() != 1 || array.dimensions[0].lower_bound != 1) return e;
-    made->kind = ExprKind::kArray;
-    for (const Datum& element : array.elements)
-      made->args.push_back(WithRowConstructors(MakeConstant(Type{ElementOf(e->type.id)}, element)));
-    return made;
-  }
-  if (!IsComposite(e->type.id)) return e;
-  const RecordValue& record = e->value.as_record();
-  auto row = std::make_shared<Expr>();
-  row->kind = ExprKind::kRow;
-  row->type = Type{TypeId::kRecord};
-  for (size_t i = 0; i < record.values.size(); ++i) {
-    row->args.push_back(
-        WithRowConstructors(MakeConstant(Uncollated(record.types[i]), record.values[i])));
-  }
-  made->kind = ExprKind::kCast;
-  made->args.push_back(std::move(row));
-  return made;
-}
-
-// `tableoid` is stored by name, because partitions and restored tables have other OIDs.
-ExprPtr WithTableOidAsColumn(const ExprPtr& e) {
-  if (!IsTableOid(*e)) return nullptr;
-  return MakeColumn(0, e->type, e->name);
 }
 
 }  // namespace
 
 SqlResult<ExprPtr> BindDefault(const ast::Expr& expr, const ColumnDescriptor& column,
                                const FormatSettings& settings, CatalogView* view, StoredSql* text) {
-  BindContext context(view);
-  context.settings = &settings;
-  context.mode.purpose = TextMode::Purpose::kDefine;
-  ASSIGN_OR_RETURN(ExprPtr bound, BindDefaultWith(&context, expr, column));
-  *text = StoredText(bound);
-  ColumnDescriptor stored = column;
-  stored.default_expr = *text;
-  const SqlResult<ExprPtr> read = DefaultOf(stored, view);
-  if (!read.has_value()) return CannotStore(*text, read);
+  ExpressionDefiner definer({}, settings, view);
+  // Who defines a default need not be able to compute it.
+  definer.context().invoker = kRootRoleId;
+  ASSIGN_OR_RETURN(ExprPtr bound, BindDefaultWith(&definer.context(), expr, column));
+  ASSIGN_OR_RETURN(const StoredSql tree, definer.TreeOf(expr, bound));
+  ASSIGN_OR_RETURN(*text, definer.ForCluster(tree));
   return bound;
 }
 
@@ -132,7 +104,7 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
   const StoredSql text =
       column.identity != 0 ? NextValueOf(column.identity_sequence) : column.default_expr;
   if (text.empty()) return MakeNull(column.type);
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, OpenExpression(text));
   BindContext context = ContextOfStored(view);
   ASSIGN_OR_RETURN(ExprPtr value, BindDefaultWith(&context, *parsed, column));
   if (column.identity == 0) return value;
@@ -145,26 +117,15 @@ SqlResult<ExprPtr> DefaultOf(const ColumnDescriptor& column, CatalogView* view) 
 SqlResult<ExprPtr> BindCheck(const ast::Expr& expr, const TableDescriptor& table,
                              const FormatSettings& settings, StoredSql* text,
                              std::vector<uint32_t>* column_ids, CatalogView* view) {
-  BindContext context(view);
-  context.settings = &settings;
-  context.mode.purpose = TextMode::Purpose::kDefine;
-  ASSIGN_OR_RETURN(ExprPtr bound, BindCheckWith(&context, expr, table));
-  *text = StoredText(bound);
-  std::set<int> used;
-  CollectColumns(*bound, &used);
-  ConstraintDescriptor stored;
-  stored.check_expr = *text;
-  // Without looking into functions, which may leave some of their arguments alone.
-  BindContext reading = ContextOfStored(view, TextMode::Purpose::kInspect);
-  const SqlResult<ExprPtr> read = ReadCheck(&reading, stored.check_expr, table);
-  std::set<int> used_when_read;
-  if (read.has_value()) CollectColumns(**read, &used_when_read);
-  if (!read.has_value() || used_when_read != used) return CannotStore(*text, read);
-  column_ids->clear();
-  for (int ordinal : used) {
-    column_ids->push_back(table.columns[static_cast<size_t>(ordinal)].id);
-  }
-  return bound;
+  ExpressionDefiner definer(DefinitionPlace::In(table), settings, view);
+  return DefineCheck(expr, table, /*by_id=*/false, &definer, text, column_ids);
+}
+
+SqlResult<ExprPtr> BindRowCondition(const ast::Expr& expr, const TableDescriptor& table,
+                                    const FormatSettings& settings, StoredSql* text,
+                                    std::vector<uint32_t>* column_ids, CatalogView* view) {
+  ExpressionDefiner definer(DefinitionPlace::In(table), settings, view);
+  return DefineCheck(expr, table, /*by_id=*/true, &definer, text, column_ids);
 }
 
 SqlResult<ExprPtr> CheckOf(const ConstraintDescriptor& constraint, const TableDescriptor& table,
@@ -178,13 +139,6 @@ SqlResult<ExprPtr> CheckWithCallsOf(const ConstraintDescriptor& constraint,
   BindContext context = ContextOfStored(view);
   context.may_inline = false;
   return ReadCheck(&context, constraint.check_expr, table);
-}
-
-StoredSql StoredText(const ExprPtr& e) {
-  ExprPrinter printer({});
-  printer.Print(*Rewrite(Rewrite(e, WithRowConstructors), WithTableOidAsColumn),
-                /*implicit=*/false);
-  return StoredSql::Expression(printer.Take());
 }
 
 SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& table, int ordinal,

@@ -62,8 +62,14 @@ SqlResult<ExprPtr> BindConversion(const ast::Expr* expr, const TableDescriptor& 
                                   Type type, const FormatSettings& settings,
                                   CatalogView* view = nullptr);
 
-// The text of an expression as the catalog stores it.
-StoredSql StoredText(const ExprPtr& e);
+// As BindCheck, for a row filter, or a policy without subqueries, which have the columns by id.
+SqlResult<ExprPtr> BindRowCondition(const ast::Expr& expr, const TableDescriptor& table,
+                                    const FormatSettings& settings, StoredSql* text,
+                                    std::vector<uint32_t>* column_ids, CatalogView* view);
+// Prints a stored expression of the table with all its casts, and parses that. The result can be
+// defined again after a column has changed its type.
+SqlResult<ast::ExprPtr> Reprinted(const StoredSql& stored, const TableDescriptor& table,
+                                  CatalogView* view);
 
 // The argument of AS OF SYSTEM TIME, as text. 0A000 if it has parameters.
 SqlResult<ExprPtr> BindSystemTime(const ast::Expr& expr, const FormatSettings& settings);

@@ -60,12 +60,13 @@ UsedObject ObjectOf(const Reference& reference, StoredSql::Form form) {
   using enum Reference::Kind;
   const auto& [kind, id, part, detail] = reference;
   if (kind == kOid) return ObjectOfLiteral(TypeId{part}, id);
-  if (id < kFirstUserId) return {};
+  if (id < kFirstUserId || !NeedsItsObject(kind)) return {};
   if (kind == kType || kind == kLabel) return {DescriptorOfType(id)};
   // Expressions have only the columns of their own table. Policies are searched for theirs.
-  if (kind == kColumn && form == StoredSql::Form::kExpression) return {};
+  const bool is_column = kind == kColumn || kind == kItemColumn;
+  if (is_column && form == StoredSql::Form::kExpression) return {};
   const bool has_part = kind == kRoutine || (kind == kObject && part != id) ||
-                        (kind == kColumn && form == StoredSql::Form::kBody);
+                        (is_column && form == StoredSql::Form::kBody);
   return {id, has_part ? part : 0};
 }
 

@@ -97,10 +97,11 @@ void Renumbering::VisitSql(const ReferenceOwner&, StoredSql* sql) {
   *sql = sql->Mapped([this](Reference* reference) {
     using enum Reference::Kind;
     const TypeId literal = reference->kind == kOid ? TypeId{reference->part} : TypeId::kInvalid;
-    if (literal == TypeId::kRegRole) return;
+    if (literal == TypeId::kRegRole || reference->kind == kNumber) return;
     const bool is_container = literal == TypeId::kRegNamespace && groups_.contains(reference->id);
     reference->id = is_container ? PlaceId(reference->id) : Id(reference->id);
-    if (reference->kind == kRoutine || reference->kind == kObject || reference->kind == kKey)
+    const Reference::Kind kind = reference->kind;
+    if (kind == kRoutine || kind == kObject || kind == kKey || kind == kCast || kind == kOperands)
       VisitId(&reference->part);
   });
 }

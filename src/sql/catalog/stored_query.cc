@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/parser/parser.h"
 #include "sql/types/errors.h"
 
@@ -21,6 +22,7 @@ bool IsPair(const Reference& name) {
 }  // namespace
 
 StoredSql WithoutOwnAliases(const StoredSql& sql) {
+  if (sql.is_tree()) return sql;
   const std::string_view text = sql.bytes();
   std::string out;
   size_t copied = 0;
@@ -40,9 +42,12 @@ StoredQuery WithUses(StoredSql query) {
   std::map<DescriptorId, std::set<uint32_t>> uses;
   for (const Reference& name : query.References()) {
     // Relations of the system are always there, and digits need not name anything.
-    if (name.id < kFirstUserId || name.kind == kOid || name.kind == kLabel) continue;
+    if (name.id < kFirstUserId || !NeedsItsObject(name.kind) || name.kind == kLabel) continue;
+    const bool is_relation = query.is_tree() && TypeId{name.part} == TypeId::kRegClass;
+    if (name.kind == kOid && !is_relation) continue;
     std::set<uint32_t>& parts = uses[name.id];
-    if (name.kind == kRoutine) parts.insert(name.part);
+    const bool is_part = name.kind == kObject && query.is_tree() && name.part != name.id;
+    if (name.kind == kRoutine || name.kind == kItemColumn || is_part) parts.insert(name.part);
   }
   StoredQuery out{.text = std::move(query), .uses = {}};
   for (const auto& [id, parts] : uses) {
@@ -94,6 +99,16 @@ uint32_t LastColumnIn(std::string_view name_by_id) {
 
 StoredSql NextValueOf(DescriptorId sequence) {
   return StoredSql::Expression("nextval('" + std::to_string(sequence) + "'::regclass)");
+}
+
+StoredSql NextValueTreeOf(DescriptorId sequence) {
+  using enum Reference::Kind;
+  constexpr auto kRegClassOid = static_cast<uint32_t>(TypeId::kRegClass);
+  const SqlResult<ast::ExprPtr> call = ParseExpression("nextval('0'::regclass)");
+  TreeResolutions found;
+  found.answers[{kLiteral, kRegClassOid, 0, "0"}] = {{kOid, sequence, kRegClassOid}};
+  return *EncodeTree(StoredSql::Form::kExpression, {.expression = call->get()}, &found,
+                     NextValueOf(sequence).bytes());
 }
 
 std::string ToParsable(const StoredSql& expression) {

@@ -46,6 +46,7 @@ std::string NameById(const Reference& name);
 uint32_t LastColumnIn(std::string_view name_by_id);
 // The default of a column that takes its values from a sequence.
 StoredSql NextValueOf(DescriptorId sequence);
+StoredSql NextValueTreeOf(DescriptorId sequence);  // from cluster format 9 on
 // A stored expression with types and functions by their ids. To bind one, see parse_stored.h.
 std::string ToParsable(const StoredSql& expression);
 

@@ -16,6 +16,7 @@
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/builtin_domains.h"
 #include "sql/catalog/replication/streamed_tables.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/catalog/virtual/virtual_table.h"
 #include "sql/deparse/view_texts.h"
 #include "sql/expr/routine_calls.h"
@@ -139,7 +140,7 @@ SqlStatus BindFilters(const std::shared_ptr<const CatalogSnapshot>& snapshot,
       all_rows = all_rows || coverage.entry == nullptr || coverage.entry->filter.empty();
       if (all_rows) break;
       ConstraintDescriptor check;
-      check.check_expr = FilterText(*coverage.entry, *table->published);
+      check.check_expr = WithColumnNames(coverage.entry->filter, table->published);
       const auto bind = [&](CatalogView* view) { return CheckOf(check, *table->published, view); };
       ASSIGN_OR_RETURN(filters.emplace_back(),
                        BindInSnapshot(snapshot, table->stored->database_id, bind));

@@ -75,6 +75,16 @@ void ColumnAliases::Assign(const ast::TableRef& ref, std::set<std::string> merge
     const auto& join = ast::As<ast::Join>(ref);
     const auto own = log_.merged.find(&join);
     if (own != log_.merged.end()) merged.insert(own->second.begin(), own->second.end());
+    // The alias of a join has the names that its members' columns had.
+    std::vector<const ast::TableRef*> inside;
+    if (!join.alias.name.empty()) CollectMembers(ref, &inside);
+    for (const ast::TableRef* const one : inside) {
+      const auto found = log_.members.find(one);
+      if (found == log_.members.end()) continue;
+      for (const QueryLog::Column& column : found->second.columns) {
+        if (!column.is_new) merged.insert(column.stored_name);
+      }
+    }
     Assign(*join.left, merged);
     return Assign(*join.right, std::move(merged));
   }
@@ -85,8 +95,9 @@ void ColumnAliases::Assign(const ast::TableRef& ref, std::set<std::string> merge
   std::set<std::string> seen;
   ast::Names names;
   for (const QueryLog::Column& column : member->second.columns) {
-    std::string& name = names.emplace_back(column.name);
-    if (seen.insert(name).second && !(column.is_new && merged.contains(name))) continue;
+    const bool is_merged = !column.is_new && merged.contains(column.stored_name);
+    std::string& name = names.emplace_back(is_merged ? column.stored_name : column.name);
+    if ((is_merged || !merged.contains(name)) && seen.insert(name).second) continue;
     for (int n = 1; !reserved.insert(name).second; ++n)
       name = column.name + "_" + std::to_string(n);
   }

@@ -17,8 +17,8 @@ std::vector<const ast::TableRef*> MembersOfFrom(const std::vector<ast::TableRefP
 // Whether the expression uses columns of `members`, and so needs LATERAL beside them.
 bool UsesMembers(const Expr& e, const std::set<const ast::TableRef*>& members, const QueryLog& log);
 
-// Gives the columns of each member names that differ from each other. A column that was added
-// after the definition also makes way for a name that USING looks for.
+// Gives the columns of each member names that differ from each other. A column keeps the name that
+// USING looks for, and one that was added or renamed after the definition makes way for it.
 class ColumnAliases {
  public:
   explicit ColumnAliases(const QueryLog* log) : log_(*log) {}

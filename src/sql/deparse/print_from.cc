@@ -12,8 +12,16 @@
 
 namespace steno::sql {
 
+static void TakeJoinAliases(const ast::TableRef& ref, std::vector<std::string>* taken) {
+  if (ref.kind != ast::TableRefKind::kJoin) return;
+  if (!ref.alias.name.empty()) taken->push_back(ref.alias.name);
+  TakeJoinAliases(*ast::As<ast::Join>(ref).left, taken);
+  TakeJoinAliases(*ast::As<ast::Join>(ref).right, taken);
+}
+
 void QueryPrinter::NameTables(const TableRefs& from) {
   columns_.Assign(from);
+  for (const ast::TableRefPtr& ref : from) TakeJoinAliases(*ref, &taken_);
   std::map<std::string, int> counts;
   for (const std::string& name : taken_) counts[name] = 0;
   for (const ast::TableRef* const ref : MembersOfFrom(from)) {
@@ -161,7 +169,8 @@ void QueryPrinter::Join(const ast::Join& join) {
   const bool plain = join.on == nullptr && !has_using;
   const auto type =
       plain && join.type == ast::Join::Type::kInner ? ast::Join::Type::kCross : join.type;
-  Open();
+  const bool has_alias = !join.alias.name.empty();
+  has_alias ? Add("(") : Open();
   Table(*join.left);
   Clause(kWords[static_cast<int>(type)], kItemIndent);
   const bool group = style_.pretty && join.right->kind == ast::TableRefKind::kJoin;
@@ -181,7 +190,12 @@ void QueryPrinter::Join(const ast::Join& join) {
   } else if (type != ast::Join::Type::kCross) {
     out_ += " ON TRUE";
   }
-  Close();
+  if (!has_alias) return Close();
+  Add(") ", QuoteIdentifier(join.alias.name));
+  if (join.alias.columns.empty()) return;
+  out_ += '(';
+  Names(join.alias.columns);
+  out_ += ')';
 }
 
 }  // namespace steno::sql

@@ -100,13 +100,21 @@ void QueryPrinter::Typed(const ExprPtr& e, bool implicit, Type type) {
   if (!open) return Print(*e, implicit);
   const Type wanted{type.id};
   if (e->value.is_null()) return Print(*MakeNull(wanted), implicit);
-  SqlResult<Datum> value = TextIn(wanted, e->value.as_string());
+  const auto stored = log_.literals.find({std::string(e->value.as_string()), wanted.id});
+  SqlResult<Datum> value =
+      stored != log_.literals.end() ? stored->second : TextIn(wanted, e->value.as_string());
   complete_ = complete_ && value.has_value();
   if (value.has_value()) Print(*MakeConstant(wanted, *std::move(value)), implicit);
 }
 
 void QueryPrinter::Untyped(const ExprPtr& e) {
   if (IsNullConstant(*e) && e->type.id == TypeId::kUnknown) return Add("NULL");
+  if (IsConstant(*e) && e->type.id == TypeId::kUnknown) {
+    // The text that was written may depend on settings, or have a label that was renamed since.
+    const auto stored = log_.literals.lower_bound({std::string(e->value.as_string()), TypeId{}});
+    if (stored != log_.literals.end() && stored->first.first == e->value.as_string())
+      return Print(*MakeConstant(Type{stored->first.second}, stored->second), false);
+  }
   Print(*e, false);
 }
 
@@ -484,7 +492,7 @@ void QueryPrinter::Locking(const ast::Query& query) {
     for (const ast::TableRef* const ref : refs) {
       const auto names = [&](const ast::QualifiedName& name) {
         const auto member = log_.members.find(ref);
-        return member != log_.members.end() && name.name == member->second.alias;
+        return member != log_.members.end() && name.name == member->second.stored_alias;
       };
       const bool locked = clause.of.empty() ? ref->kind != ast::TableRefKind::kFunction
                                             : std::ranges::any_of(clause.of, names);

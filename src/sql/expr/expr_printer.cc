@@ -421,7 +421,12 @@ void ExprPrinter::Routine(const Expr& e) {
   for (size_t i = 0; i < count; ++i) {
     if (i > 0) out_ += ", ";
     if (e.routine.is_variadic && i + 1 == e.args.size()) out_ += "VARIADIC ";
-    Print(*e.args[i], true);
+    const bool is_query = i == 0 && IsRoutineCall(e) &&
+                          (e.routine.oid == kPolicyCall || e.routine.oid == kPresentPolicyCall);
+    Print(is_query ? *MakeConstant(e.args[0]->type,
+                                   Datum::String(TextOfRowQuery(e.args[0]->value.as_string())))
+                   : *e.args[i],
+          true);
   }
   out_ += ')';
   // The binder's own calls take SQL with the catalog's private names, and no text has a zero byte.

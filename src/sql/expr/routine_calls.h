@@ -47,6 +47,10 @@ inline constexpr uint32_t kPolicyCall = 1;
 inline constexpr uint32_t kFoldCall = 2;
 // As kPolicyCall, but it reads the present even in a historical transaction.
 inline constexpr uint32_t kPresentPolicyCall = 3;
+// The first argument of these two has the query as text, to show it, and then as a stored tree.
+inline std::string_view TextOfRowQuery(std::string_view argument) {
+  return argument.substr(0, argument.find('\0'));
+}
 // (number of a CTE): its only value. The optimizer makes this call, and the executor answers it.
 inline constexpr uint32_t kSubqueryCall = 4;
 

@@ -77,7 +77,7 @@ std::string ShownSql(std::string_view text, const RegNames& names) {
 }
 
 std::string SqlForMessage(const StoredSql& sql) {
-  return PrintObjects(WithWholeRowsShown(sql.bytes(), ""), nullptr);
+  return PrintObjects(WithWholeRowsShown(sql.text(), ""), nullptr);
 }
 
 StoredRoutine RoutineNamedById(std::string_view name) {

@@ -10,7 +10,15 @@
 
 #include "base/check.h"
 
+namespace steno::sql {
+struct Resolved;  // stored/resolved.h
+}
+
 namespace steno::sql::ast {
+
+// What the node's names stand for, if it is part of a stored tree; else null. While a tree is being
+// defined, the address of this member identifies the node.
+using Resolution = std::shared_ptr<const Resolved>;
 
 enum class ExprKind {
   kLiteral,
@@ -49,8 +57,9 @@ struct Expr {
 
   const ExprKind kind;
   int position = 0;
-  // It is read from the catalog, so it is bound by the rules of sql/binder/upgrade.
+  // It stems from stored text, so it keeps the meaning of release 0.5 (sql/binder/upgrade).
   bool is_stored = false;
+  Resolution resolved;
 };
 
 using ExprPtr = std::unique_ptr<Expr>;
@@ -87,6 +96,7 @@ struct TypeName {
   std::string interval_fields;  // "day to second" after interval, else empty
   int position = 0;
   bool is_stored = false;  // see Expr::is_stored
+  Resolution resolved = nullptr;
 };
 
 // A constant. kInteger and kNumeric keep their text, with a leading '-' folded in: what does not
@@ -121,6 +131,7 @@ struct TypeCast final : ExprNode<ExprKind::kTypeCast> {
 struct OperatorName {
   std::string schema;
   std::string name;
+  Resolution resolved = nullptr;
 };
 
 // -x, ~x, ... (a minus before a number is part of the literal). Position: of the operator.
@@ -383,6 +394,7 @@ struct Indirection final : ExprNode<ExprKind::kIndirection> {
     std::string field;
     ExprPtr index;  // kIndex; the lower bound of kSlice, or null
     ExprPtr upper;  // the upper bound of kSlice, or null
+    Resolution resolved = nullptr;
   };
   ExprPtr operand;
   std::vector<Step> steps;

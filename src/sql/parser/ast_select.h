@@ -18,6 +18,7 @@ struct QualifiedName {
   std::string schema;
   std::string name;
   int position = 0;
+  Resolution resolved = nullptr;
 };
 
 // [AS] name [(columns)]. No name: no alias was written.
@@ -37,6 +38,7 @@ struct TableRef {
   const TableRefKind kind;
   int position = 0;
   Alias alias;
+  Resolution resolved;
 };
 
 using TableRefPtr = std::unique_ptr<TableRef>;
@@ -228,6 +230,7 @@ struct Query {
   bool with_ties = false;  // FETCH FIRST n ROWS WITH TIES
   std::vector<LockingClause> locking;
   int position = 0;
+  Resolution resolved;
 };
 
 using QueryPtr = std::unique_ptr<Query>;

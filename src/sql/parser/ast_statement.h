@@ -100,6 +100,7 @@ struct Statement {
 
   const StatementKind kind;
   int position = 0;
+  Resolution resolved;
 };
 
 using StatementPtr = std::unique_ptr<Statement>;
@@ -147,6 +148,7 @@ struct OnConflict {
     ExprPtr expr;
     Names collation;
     Names operator_class;
+    Resolution resolved = nullptr;
   };
   std::vector<ArbiterItem> arbiter;
   ExprPtr arbiter_where;
@@ -155,6 +157,7 @@ struct OnConflict {
   std::vector<Assignment> set;
   ExprPtr where;
   int position = 0;
+  Resolution resolved = nullptr;
 };
 
 // RETURNING WITH (OLD AS old_row, NEW AS new_row). Empty where no name is written.

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/open.h"
 #include "sql/catalog/objects/builtin_routines.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/parser/parser.h"
@@ -192,8 +193,8 @@ std::vector<Slot> TriggerVariables(const TableDescriptor& table) {
 }
 
 // A function in SQL: its parameters are the variables, and it has no body but its statements.
-SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::string name,
-                         CompiledRoutine* out) {
+void TakeStatements(const Routine& routine, OpenedBody body, std::string name,
+                    CompiledRoutine* out) {
   plpgsql::Function& function = out->function;
   function.conflict = "use_column";
   function.numbered.emplace();
@@ -207,12 +208,13 @@ SqlStatus ReadStatements(const Routine& routine, const std::string& text, std::s
   }
   function.found = static_cast<int>(function.variables.size());
   function.variables.push_back({.name = "found", .type = "boolean"});
-  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed, Parse(text, OriginOf(routine)));
-  for (const ParsedStatement& one : parsed) {
-    out->statements.push_back(
-        {text.substr(one.begin, one.end - one.begin), 0, function.pieces++, false});
+  for (ParsedStatement& one : body.statements) {
+    std::string text = routine.has_standard_body()
+                           ? ShownTextOf(*one.statement)
+                           : routine.source.substr(one.begin, one.end - one.begin);
+    if (routine.has_standard_body()) out->opened[function.pieces] = std::move(one.statement);
+    out->statements.push_back({std::move(text), 0, function.pieces++, false});
   }
-  return {};
 }
 
 }  // namespace
@@ -337,10 +339,10 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
     out->parameters = TriggerVariables(*of_trigger);
     co_return out;
   }
-  std::string sql;
+  OpenedBody body;
   std::function<SqlStatus(CatalogView*)> bind = [&](CatalogView* view) -> SqlStatus {
     if (!routine.plpgsql) {
-      ASSIGN_OR_RETURN(sql, SqlOf(routine, view));
+      ASSIGN_OR_RETURN(body, OpenBody(routine, view));
     }
     ASSIGN_OR_RETURN(out->parameters, ParametersOf(routine, view));
     ASSIGN_OR_RETURN(out->gives, ResultOf(routine, view));
@@ -350,7 +352,7 @@ Task<SqlResult<CompiledPtr>> RoutineRunner::Compile(RoutinePtr all, DescriptorId
     return out->declared_types.AddDeclared(routine.result, routine.result_row_of, view);
   };
   CO_ASSIGN_OR_RETURN(out->uses, co_await checks_.Bind(std::move(bind)));
-  if (!routine.plpgsql) CO_RETURN_IF_ERROR(ReadStatements(routine, sql, name, out.get()));
+  if (!routine.plpgsql) TakeStatements(routine, std::move(body), name, out.get());
   for (size_t i = 0; i < routine.parameters.size(); ++i) {
     if (IsOutput(routine.parameters[i])) result.out.push_back(static_cast<int>(i));
   }

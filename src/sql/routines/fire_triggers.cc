@@ -4,14 +4,13 @@
 
 #include "base/scoped_value.h"
 #include "kv/api/keys.h"
-#include "sql/binder/upgrade/parse_stored.h"
-#include "sql/catalog/describe/routine_text.h"
+#include "sql/binder/stored/open.h"
 #include "sql/catalog/objects/builtin_triggers.h"
 #include "sql/catalog/objects/event_triggers.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/expr/ddl_event.h"
-#include "sql/parser/ast_print.h"
 #include "sql/plpgsql/domain_checks.h"
 #include "sql/routines/routine_call.h"
 #include "sql/routines/table_use.h"
@@ -124,14 +123,13 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
                                            CompiledPtr compiled, Frame* frame) {
   if (trigger->condition.empty()) co_return true;
   // The condition is a piece of the function by a number that no other has.
-  plpgsql::Sql condition{TriggerConditionOf(*trigger, Relation(change.table)), 0,
-                         -1 - static_cast<int>(trigger->oid), true};
-  // Its text is parsed only for the first row.
+  const plpgsql::Sql condition{"(condition)", 0, -1 - static_cast<int>(trigger->oid), true};
+  // It is opened only for the first row.
   const auto piece = compiled->pieces.find(condition.id);
   if (piece == compiled->pieces.end() || piece->second.statement == nullptr) {
-    CO_ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
-                        ParseStoredExpression(StoredSql::Expression(condition.text)));
-    condition.text = ToSql(*parsed);
+    CO_ASSIGN_OR_RETURN(ast::ExprPtr opened,
+                        OpenExpression(WithColumnNames(trigger->condition, change.table)));
+    compiled->opened[condition.id] = StatementSelecting(std::move(opened));
   }
   RoutineCall host(this, compiled.get(), nullptr);
   CO_ASSIGN_OR_RETURN(const Value value, co_await host.Evaluate(&condition, frame));

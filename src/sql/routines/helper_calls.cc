@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/open.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/routines/routine_call.h"
 #include "sql/types/values.h"
@@ -30,12 +30,8 @@ SqlResult<PreparedPtr> HelperCalls::Prepare(std::string_view text, std::vector<T
   PreparedPtr& kept = statements_[{std::string(text), parameters}];
   if (kept != nullptr) return kept;
   auto statement = std::make_shared<PreparedStatement>();
-  statement->source = std::make_shared<const std::string>(text);
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
-                   Parse(*statement->source, TextOrigin::kInternal));
-  // The text comes from a stored definition, so the session's operators must not change it.
-  MarkStored(parsed[0].statement.get());
-  statement->parsed = std::move(parsed[0]);
+  ASSIGN_OR_RETURN(statement->parsed, OpenHelperQuery(text));
+  statement->source = std::make_shared<const std::string>(text.substr(0, statement->parsed.end));
   statement->declared = std::move(parameters);
   return kept = std::move(statement);
 }

@@ -10,7 +10,6 @@
 #include "sql/binder/expr/object_names.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/exec/operators.h"
 #include "sql/parser/parser.h"
@@ -241,16 +240,16 @@ SqlResult<RoutineCall::Piece*> RoutineCall::Prepare(const Sql& sql) {
   const std::string text = sql.is_expression ? std::string(kSelect) + sql.text : sql.text;
   statement->source = std::make_shared<const std::string>(text);
   statement->memory.DrawOn(state_.services().memory);
-  // The condition of a trigger has a negative id.
-  const bool is_stored = compiled_.routine.has_standard_body() || sql.id < 0;
-  const TextOrigin origin = is_stored ? TextOrigin::kInternal : TextOrigin::kUser;
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed,
-                   ParseWithin(&statement->memory, text, origin));
-  if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
-  if (is_stored && !IsLateBound(compiled_.routine)) MarkStored(parsed[0].statement.get());
-  statement->parsed = std::move(parsed[0]);
+  if (const auto opened = compiled_.opened.find(sql.id); opened != compiled_.opened.end()) {
+    RETURN_IF_ERROR(CheckMayRun(*opened->second));
+    statement->parsed = {std::move(compiled_.opened.extract(opened).mapped()), 0, text.size()};
+  } else {
+    ASSIGN_OR_RETURN(std::vector<ParsedStatement> parsed, ParseWithin(&statement->memory, text));
+    if (parsed.size() != 1) return errors::SyntaxError("syntax error at end of input", 0);
+    statement->parsed = std::move(parsed[0]);
+    RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));
+  }
   statement->takes_parameters = false;
-  RETURN_IF_ERROR(CheckMayRun(*statement->parsed.statement));
   using Conflict = VariableNames::Conflict;
   std::string& conflict = compiled_.function.conflict;
   if (conflict.empty()) {

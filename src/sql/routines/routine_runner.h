@@ -54,7 +54,8 @@ struct CompiledRoutine {
   SchemaUses uses;                        // of its types, declarations and expressions
   HeldTypes declared_types;               // of its parameters, its result and `declared`
   std::map<int, Piece> pieces;
-  std::map<int, plpgsql::Slot> declared;               // by variable
+  std::map<int, ast::StatementPtr> opened;  // of a standard body, until they are in `pieces`
+  std::map<int, plpgsql::Slot> declared;    // by variable
   std::map<std::pair<TypeId, TypeId>, ExprPtr> casts;  // see BindUserAssignment
   // Of a function with polymorphic results: one with their real types, by those of the arguments.
   std::map<std::vector<TypeId>, std::shared_ptr<CompiledRoutine>> instances;

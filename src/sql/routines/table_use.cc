@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/expr/function.h"
 #include "sql/parser/keywords.h"
 #include "sql/parser/tokens.h"
@@ -80,9 +81,10 @@ SessionUse SessionUseOf(const StoredSql& condition) {
 }
 
 bool ChangesRowsItself(const Routine& routine) {
-  const SqlResult<std::vector<Token>> tokens = Tokenize(
-      routine.has_standard_body() ? routine.body.Printed([](const Reference&) { return " x "; })
-                                  : routine.source);
+  const SqlResult<std::vector<Token>> tokens =
+      Tokenize(routine.has_standard_body() ? PrintReferences(SearchableTextOf(routine.body),
+                                                             [](const Reference&) { return " x "; })
+                                           : routine.source);
   if (!tokens.has_value()) return false;
   bool is_lock_mode = false;  // FOR UPDATE, FOR NO KEY UPDATE
   for (const Token& token : *tokens) {

@@ -7,6 +7,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
@@ -49,7 +50,13 @@ Task<SqlResult<std::vector<std::string>>> ComputedFrom(const TableDescriptor* ta
     };
     SqlStatus bound = co_await BindNames(std::move(bind), context);
     CO_RETURN_IF_ERROR(bound);
-    if (!sources.contains(column_id)) continue;
+    // A whole row goes on without the column.
+    const bool has_row = column.default_expr.Find(Reference::Kind::kWholeRow).has_value();
+    if (!sources.contains(column_id) ||
+        (has_row &&
+         !NamesOwnColumn(column.default_expr,
+                         table->columns[static_cast<size_t>(table->OrdinalOf(column_id))].name)))
+      continue;
     if (column.hidden) {
       hidden->push_back(column.id);
     } else {
@@ -70,7 +77,7 @@ Task<SqlStatus> AddOwnSequence(const ast::ColumnDef* definition, TableDescriptor
   CO_ASSIGN_OR_RETURN(auto sequence, co_await SequenceFor(definition, table, &names, context));
   if (!sequence.has_value()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(sequence->id, co_await AllocateDescriptorIds(context->db, 1));
-  OwnSequence(&*sequence, table);
+  OwnSequence(context->format, &*sequence, table);
   SqlStatus added = co_await AddSequence(*std::move(sequence), context);
   CO_RETURN_IF_ERROR(added);
   co_return SqlStatus();

@@ -15,7 +15,7 @@
 #include "sql/schema/alter/row_work.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/database/publications.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/schema/table/move_table.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"

@@ -12,7 +12,7 @@
 #include "sql/binder/result_name.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/whole_rows.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/rows/index_collation.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/inverted_index.h"
@@ -194,9 +194,7 @@ class IndexBuilder {
     column.id = table_.next_column_id;
     column.name = what == Computation::kIndexPredicate ? "predicate" : NameFor(expr);
     column.hidden = true;
-    ASSIGN_OR_RETURN(const ExprPtr value,
-                     BindComputation(expr, what, table_, settings_, &column, view_));
-    column.default_expr = StoredText(WithRowLists(value, table_));
+    RETURN_IF_ERROR(BindComputation(expr, what, table_, settings_, &column, view_));
     ASSIGN_OR_RETURN(const ExprPtr inlined, ComputationOf(column, table_, view_));
     // A tool inlines fewer functions than the sessions that will use the index.
     if (CallsRoutines(*inlined) && !index.unique && !view_->scope().run_as_owner) {

@@ -262,7 +262,7 @@ Task<SqlStatus> GiveIds(TableDescriptor* table, std::vector<SequenceDescriptor>*
   for (ConstraintDescriptor& constraint : table->constraints) constraint.oid = next++;
   for (SequenceDescriptor& sequence : *sequences) {
     sequence.id = next++;
-    OwnSequence(&sequence, table);
+    OwnSequence(context->format, &sequence, table);
   }
   if (table->indexes.empty() || !table->indexes[0].primary) AddHiddenKey(table, next);
   co_return SqlStatus();

@@ -15,8 +15,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/routine/routines.h"
-#include "sql/schema/table/column_aliases.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/view_queries.h"
@@ -524,19 +523,6 @@ Task<SqlStatus> Drop(std::vector<Relation> relations, std::string what, ast::Dro
   co_return SqlStatus();
 }
 
-// A function's body has no entries for the columns that it only gives aliases to.
-Task<SqlResult<bool>> DependsOnColumn(DependencyEntry entry, const TableDescriptor* table,
-                                      uint32_t column_id, kv::Txn* txn) {
-  if (entry.kind != DependencyKind::kSignature || entry.object_part != 0)
-    co_return entry.object_part == column_id;
-  CO_ASSIGN_OR_RETURN(const auto stored,
-                      co_await Catalog::ReadDescriptor(txn, entry.dependent, /*lock=*/false));
-  const std::optional<Relation> user = stored.has_value() ? RelationOf(*stored) : std::nullopt;
-  const RoutinePtr all = user.has_value() ? AsRoutine(*user) : nullptr;
-  const Routine* const routine = all == nullptr ? nullptr : all->Find(entry.dependent_part);
-  co_return routine != nullptr&& HasAliasForColumn(routine->body, *table, column_id);
-}
-
 Task<SqlResult<std::vector<Relation>>> LockViewsAmong(std::vector<DependencyEntry> entries,
                                                       SchemaContext* context) {
   std::vector<Relation> views;
@@ -551,7 +537,7 @@ Task<SqlResult<std::vector<Relation>>> LockViewsAmong(std::vector<DependencyEntr
 
 Task<SqlStatus> DropUsersOfField(TypePtr type, std::string field, ast::DropBehavior behavior,
                                  SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(auto users, co_await UsersOfShiftedAliases(type, field, context));
+  CO_ASSIGN_OR_RETURN(auto users, co_await QueriesOverField(type, field, context));
   if (users.empty()) co_return SqlStatus();
   CO_ASSIGN_OR_RETURN(auto views, co_await LockViewsAmong(users, context));
   std::string what = fmt::format("column {} of composite type {}", QuoteIdentifier(field),
@@ -643,14 +629,11 @@ Task<SqlStatus> DropIdentitySequence(Relation sequence, TableDescriptor* table,
 Task<SqlStatus> DropOwnedBy(TableDescriptor* table, uint32_t column_id, ast::DropBehavior behavior,
                             SchemaContext* context) {
   CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, table->id));
-  const Relation owner = std::make_shared<const TableDescriptor>(*table);
   const std::string column = ColumnName(*table, column_id);
-  CO_ASSIGN_OR_RETURN(auto views, co_await UsersOfShiftedAliases(owner, column, context));
-  CO_ASSIGN_OR_RETURN(auto owned, co_await LockViewsAmong(views, context));
+  std::vector<DependencyEntry> views;
+  std::vector<Relation> owned;
   for (const DependencyEntry& entry : entries) {
-    CO_ASSIGN_OR_RETURN(const bool depends,
-                        co_await DependsOnColumn(entry, table, column_id, context->txn));
-    if (!depends) continue;
+    if (entry.object_part != column_id) continue;
     if (entry.kind == DependencyKind::kView || IsUser(entry)) views.push_back(entry);
     if (IsUser(entry)) continue;
     CO_ASSIGN_OR_RETURN(Relation relation, co_await LockRelation(entry.dependent, context));

@@ -1,11 +1,12 @@
 // ALTER .. RENAME: of a relation or a type, of an index, or of a column or constraint.
 #include <algorithm>
 
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/cron_extension.h"
 #include "sql/schema/object_address.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/types/errors.h"
@@ -32,7 +33,7 @@ Task<SqlStatus> RenameIndex(uint32_t index_id, std::string name, TableDescriptor
 
 namespace {
 
-// Returns the table or view with the new name of its column, once all stored SQL has followed.
+// Returns the table or view with the new name of its column.
 template <typename T>
 Task<SqlResult<T>> WithColumnRenamed(const ast::RenameStatement* rename, T table_or_view,
                                      SchemaContext* context) {
@@ -41,11 +42,11 @@ Task<SqlResult<T>> WithColumnRenamed(const ast::RenameStatement* rename, T table
   if (number == 0) co_return errors::UndefinedColumn(rename->sub_name);
   if (ColumnNumberOf(before, rename->new_name) != 0)
     co_return errors::DuplicateColumnOfRelation(rename->new_name, NameOf(before));
-  CO_ASSIGN_OR_RETURN(const Relation followed,
-                      co_await RenameInFieldUsers(before, rename, context));
-  T after = *std::get<std::shared_ptr<const T>>(followed);
+  CO_RETURN_IF_ERROR(co_await CheckMayRename(before, rename->sub_name, context));
+  T after = *std::get<std::shared_ptr<const T>>(before);
   if constexpr (std::is_same_v<T, TableDescriptor>) {
     after.columns[static_cast<size_t>(after.OrdinalOf(number))].name = rename->new_name;
+    RenameOwnColumn(rename->sub_name, rename->new_name, &after);
   } else {
     after.columns[number - 1].name = rename->new_name;
   }

@@ -225,7 +225,7 @@ class SchemaRunner final : public datadriven::Runner {
     std::string out;
     for (const ColumnDescriptor& c : table->columns) {
       out += fmt::format("{} {}{}{}{}\n", c.name, FormatType(c.type), c.not_null ? " not null" : "",
-                         c.default_expr.empty() ? "" : " default " + c.default_expr.bytes(),
+                         c.default_expr.empty() ? "" : " default " + c.default_expr.text(),
                          c.hidden ? " hidden" : "");
     }
     for (const IndexDescriptor& index : table->indexes) {
@@ -239,7 +239,7 @@ class SchemaRunner final : public datadriven::Runner {
     }
     for (const ConstraintDescriptor& constraint : table->constraints) {
       if (constraint.kind != ConstraintDescriptor::Kind::kCheck) continue;
-      out += fmt::format("check {} ({})\n", constraint.name, constraint.check_expr.bytes());
+      out += fmt::format("check {} ({})\n", constraint.name, constraint.check_expr.text());
     }
     co_return out;
   }

@@ -5,7 +5,7 @@
 
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/whole_rows.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/schema/table/sequence.h"
 #include "sql/types/errors.h"
 #include "sql/types/row_codec.h"
@@ -234,12 +234,8 @@ SqlStatus AddCheck(const Constraint& constraint, TableDescriptor* table, NameNum
   ConstraintDescriptor check;
   check.kind = ConstraintDescriptor::Kind::kCheck;
   check.validated = !constraint.attributes.not_valid;
-  ASSIGN_OR_RETURN(const ExprPtr bound,
-                   BindCheck(*constraint.expr, *table, *context.eval->settings, &check.check_expr,
-                             &check.column_ids, context.view));
-  const ExprPtr stored = WithRowLists(bound, *table);
-  RETURN_IF_ERROR(CheckNeedsNoColumnNames(*stored));
-  check.check_expr = StoredText(stored);
+  RETURN_IF_ERROR(BindCheck(*constraint.expr, *table, *context.eval->settings, &check.check_expr,
+                            &check.column_ids, context.view));
   const auto taken = [&](const std::string& name) {
     return std::any_of(table->constraints.begin(), table->constraints.end(),
                        [&](const ConstraintDescriptor& other) { return other.name == name; });

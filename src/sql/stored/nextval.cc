@@ -10,7 +10,7 @@
 namespace steno::sql {
 
 std::optional<uint32_t> SequenceOfNextval(const StoredSql& expression) {
-  const std::vector<Reference> references = expression.References();
+  const std::vector<Reference> references = expression.AsText().References();
   if (references.size() != 1) return std::nullopt;
   const std::string printed = expression.Printed([](const Reference&) { return std::string(); });
   absl::string_view rest = absl::StripPrefix(printed, "(");

@@ -14,7 +14,7 @@ using Kind = Reference::Kind;
 
 constexpr char kBegin = '\x02';
 constexpr char kEnd = '\x03';
-constexpr std::string_view kMarkerLetters = "rncxytlkfvbpeuw";
+constexpr std::string_view kMarkerLetters = "rncxytlkfvbpeuwo";
 constexpr size_t kNone = std::string_view::npos;
 
 constexpr uint32_t kRegClassOid = 2205;
@@ -66,7 +66,7 @@ std::optional<Occurrence> MarkerAt(std::string_view text, size_t at) {
   Reference& reference = found.reference;
   std::string_view rest = text.substr(at + 2, end - at - 2);
   if (!TakeNumber(&rest, &reference.id)) return std::nullopt;
-  if (reference.kind == Kind::kLabel) {
+  if (reference.kind == Kind::kLabel || reference.kind == Kind::kOwnColumn) {
     if (!TakePrefix(&rest, ".") || !IsHexBytes(rest)) return std::nullopt;
     reference.detail = absl::HexStringToBytes({rest.data(), rest.size()});
     return found;
@@ -137,6 +137,11 @@ std::optional<Occurrence> OidAt(std::string_view text, size_t at, size_t open, u
 
 }  // namespace
 
+bool NeedsItsObject(Kind kind) {
+  return kind == Kind::kOid || kind == Kind::kItemColumn ||
+         kMarkerLetters.find(static_cast<char>(kind)) != kNone;
+}
+
 std::string ToMarker(const Reference& reference) {
   const auto& [kind, id, part, detail] = reference;
   if (kind == Kind::kOid) return std::to_string(id);
@@ -145,7 +150,7 @@ std::string ToMarker(const Reference& reference) {
   const bool has_part = part != 0 || kind == Kind::kColumn || kind == Kind::kConstraint ||
                         kind == Kind::kCollation || kind == Kind::kRoutine || kind == Kind::kObject;
   if (has_part) out += "." + std::to_string(part);
-  if (kind == Kind::kLabel) {
+  if (kind == Kind::kLabel || kind == Kind::kOwnColumn) {
     out += "." + absl::BytesToHexString(detail);
   } else if (!detail.empty() && detail.find(kEnd) == std::string::npos) {
     out += "." + detail;

@@ -60,14 +60,6 @@ Reference RowList::marker() const {
   return {Reference::Kind::kWholeRow, static_cast<uint32_t>(row), is_field ? 1U : 0U};
 }
 
-StoredSql WithRowListsChanged(const StoredSql& sql, const std::function<void(RowList*)>& change) {
-  return StoredSql::Expression(PrintRowLists(sql.bytes(), [&change](RowList list) {
-    change(&list);
-    list.columns.push_back(ToMarker(list.marker()));
-    return RowOfTexts(list.columns);
-  }));
-}
-
 std::string WithWholeRowsShown(std::string_view text, std::string_view table) {
   return PrintRowLists(text, [table](const RowList& list) {
     const std::string name(list.row == RowList::Row::kOfTable ? table : list.name());

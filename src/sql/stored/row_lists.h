@@ -1,5 +1,5 @@
-// A whole row in a stored check, index expression or trigger condition: ROW(a, b, marker). It lists
-// its columns, so that a partition's copy keeps their order, and DDL keeps the list complete. Pure.
+// How a whole row appears in the text of a check, an index expression or a trigger condition:
+// ROW(a, b, marker). That of a tree lists no columns. Pure.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/stored/stored_sql.h"
+#include "sql/stored/reference.h"
 
 namespace steno::sql {
 
@@ -23,7 +23,6 @@ struct RowList {
   Reference marker() const;
 };
 
-StoredSql WithRowListsChanged(const StoredSql& sql, const std::function<void(RowList*)>& change);
 // Prints the lists as users write them. `table` is quoted; if empty, its rows stay ROW(..).
 std::string WithWholeRowsShown(std::string_view text, std::string_view table);
 

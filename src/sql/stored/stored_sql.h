@@ -1,6 +1,7 @@
-// SQL as the catalog stores it, with references (reference.h) in place of names. It is not text
-// for a parser or a user: parse it with binder/upgrade/parse_stored.h, and show it with
-// DefinitionTexts (catalog/describe/definition_texts.h). Pure.
+// A definition as the catalog stores it: from cluster format 9 on a syntax tree with what its names
+// stand for (ADR 44), and before that text with markers (reference.h). Open either with
+// binder/stored/open.h. Show it with DefinitionTexts. Code that only follows references need not
+// know which it has. Pure.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +23,10 @@ inline constexpr std::string_view kPolicyQueryLabel = " AS policy FROM ";
 class StoredSql {
  public:
   enum class Form : uint8_t {
-    kExpression,  // printed from a bound expression, with all its casts
-    kQuery,       // printed from a syntax tree
-    kBody,        // RETURN expression, or BEGIN ATOMIC statements END
-    kName,        // of a function or a text search dictionary
+    kExpression,
+    kQuery,  // also a condition with subqueries
+    kBody,   // RETURN expression, or BEGIN ATOMIC statements END
+    kName,   // of a function or a text search dictionary
   };
 
   StoredSql() = default;
@@ -36,14 +37,33 @@ class StoredSql {
   // The condition of a policy, whose bytes tell whether it is an expression or a query.
   static StoredSql Condition(std::string bytes);
 
+  // The parts of a stored tree.
+  struct Tree {
+    std::string text;  // see text(); with markers for the columns too
+    std::vector<Reference> references;
+    std::string nodes;  // catalog/trees/tree_codec.h; they point into `references`
+  };
+  static StoredSql OfTree(Form form, const Tree& tree);
+  // Returns nullopt for text, and for a damaged tree.
+  std::optional<Tree> tree() const;
+  bool is_tree() const { return bytes_.starts_with('\0'); }
+  // Whether it is text that finalizing the upgrade converts.
+  bool is_old_text() const { return !empty() && !is_tree() && form_ != Form::kName; }
+
   Form form() const { return form_; }
   bool is_query() const { return form_ == Form::kQuery; }
   bool empty() const { return bytes_.empty(); }
   void clear() { bytes_.clear(); }
-  // With the markers: for codecs, and for text that ShownSql is applied to later.
+  // For codecs, and as a key.
   const std::string& bytes() const { return bytes_; }
 
-  // In the order of the text, with repetitions.
+  // With markers, for ShownSql. A tree has this only if it is an expression: as it printed when it
+  // was defined, to compare it and for messages of code that has no catalog.
+  std::string text() const;
+  // An expression as text, for a cluster that cannot store trees.
+  StoredSql AsText() const { return Expression(text()); }
+
+  // There may be repetitions.
   std::vector<Reference> References() const;
   std::optional<Reference> Find(Reference::Kind kind) const;
   bool Has(const Reference& reference) const;

@@ -49,7 +49,7 @@ struct LocalValue {
 
 LocalValue LocalValueOf(const ColumnDescriptor& column) {
   if (column.hidden || column.identity != 0 || column.computed ||
-      column.default_expr.bytes().find("nextval('") != std::string::npos) {
+      column.default_expr.text().find("nextval('") != std::string::npos) {
     return {.differs_by_row = true};
   }
   if (column.default_expr.empty()) return {};
@@ -75,7 +75,7 @@ bool DependsOnTime(const ColumnDescriptor& column) {
   constexpr TypeId kTimes[] = {kDate, kTime, kTimeTz, kTimestamp, kTimestampTz};
   constexpr std::string_view kCalls[] = {"now(",        "current_date", "current_time", "localtime",
                                          "_timestamp(", "txid_",        "_xact_id"};
-  const std::string text = absl::AsciiStrToLower(column.default_expr.bytes());
+  const std::string text = absl::AsciiStrToLower(column.default_expr.text());
   return std::ranges::count(kTimes, column.type.id) > 0 ||
          std::ranges::any_of(
              kCalls, [&](std::string_view call) { return text.find(call) != std::string::npos; });

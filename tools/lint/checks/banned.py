@@ -44,6 +44,11 @@ BANS = (
         within=("src/sql/", "tools/backup/"), tests=False, comments=True,
         allowed=("src/sql/stored/", "src/sql/types/row_codec.cc", "src/sql/types/range/range.cc",
                  "src/sql/types/network/network_text.cc")),
+    Ban(r"\b(?:ParseStored(?:Expression|Query|Policy|Body)|StatementsOfStoredBody|ToParsable|MarkStored)\(",
+        "parsing a stored definition", "sql/binder/stored/open.h", within=("src/", "tools/"), tests=False,
+        allowed=("src/sql/binder/upgrade/", "src/sql/catalog/upgrade/", "src/sql/catalog/stored_query.",
+                 "src/sql/binder/stored/open.cc", "src/sql/binder/stored/define_expression.cc",
+                 "src/sql/binder/routine/fold_arguments.cc")),
     # An exception or a destroyed coroutine skips an assignment that would restore the pointer.
     Ban(r"[\w>]\*\s*(?:const\s+)?\w+\s*=\s*std::exchange\([^;]*,\s*(?!nullptr)[^\s;]",
         "replacing a pointer by hand", "ScopedValue (base/scoped_value.h)", within=("src/sql/",),

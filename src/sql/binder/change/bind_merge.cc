@@ -8,6 +8,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/combine.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/table_codec.h"
 
 namespace steno::sql {
@@ -53,8 +54,7 @@ class MergeBinder {
  private:
   SqlStatus RefuseViews() {
     const ast::QualifiedName& name = statement_.table;
-    const SqlResult<Relation> relation =
-        context_.view->FindRelation(name.catalog, name.schema, name.name);
+    const SqlResult<Relation> relation = LookUpRelation(context_, name);
     if (!relation.has_value() || AsView(*relation) == nullptr) return {};
     return errors::FeatureNotSupported("cannot execute MERGE on relation \"" + name.name + "\"")
         .WithDetail("This operation is not supported for views.");

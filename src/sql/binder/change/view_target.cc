@@ -7,8 +7,10 @@
 #include "sql/binder/change/partitions.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query_binder.h"
+#include "sql/binder/result_name.h"
+#include "sql/binder/stored/lookups.h"
+#include "sql/binder/stored/open.h"
 #include "sql/binder/stored/row_query.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/parser/ast_print.h"
@@ -81,11 +83,12 @@ ExprPtr Opaque(ExprPtr value) {
 class LevelBinder {
  public:
   // `user`: whose privileges count for the view's subqueries.
-  LevelBinder(const ViewDescriptor& view, const ast::TableName& from, const ViewTarget& below,
-              DescriptorId user, BindContext* context)
+  LevelBinder(const ViewDescriptor& view, const ast::TableName& from, const Relation& relation,
+              const ViewTarget& below, DescriptorId user, BindContext* context)
       : view_(view),
-        alias_(from.alias.name),
-        last_column_(LastColumnIn(from.name.name)),
+        from_(from.name),
+        relation_(relation),
+        alias_(from.alias.name.empty() ? NameOfItem(from.name, relation) : from.alias.name),
         below_(below),
         user_(user),
         context_(*context) {}
@@ -99,16 +102,11 @@ class LevelBinder {
     alone.settings = context_.settings;  // which know the fields of composite types
     if (!is_condition && IsSystemColumn(written)) return BindSystemColumn(written, &alone);
     BindContext& context = HasSubquery(written) ? context_ : alone;
-    Scope scope;
-    scope.AddTable({.alias = alias_});
+    ASSIGN_OR_RETURN(const Scope scope, ScopeIn(&context));
     std::map<ColumnId, const ViewTarget::Column*> columns;
-    for (const ViewTarget::Column& column : below_.columns) {
-      const ColumnId id =
-          context.columns.Add({.name = column.name, .table = alias_, .type = column.value->type});
-      scope.Add({.name = column.name, .table = alias_, .id = id, .source = {0, column.number}});
-      columns.emplace(id, &column);
-    }
-    if (last_column_ != 0) scope.HideColumnsAfter(last_column_);
+    for (size_t i = 0; i < below_.columns.size(); ++i)
+      columns.emplace(scope.columns()[i].id, &below_.columns[i]);
+    const TreeScope tree(&context, written.resolved);
     const BindingStored binding(&context, user_, view_.id);
     Pending pending;
     QueryBinder queries(&context);
@@ -142,19 +140,78 @@ class LevelBinder {
           "Views with a correlated subquery can be written through only by their owner, or with "
           "security_invoker.");
     }
-    std::vector<ExprBinder::NamedField> row;
-    for (const ColumnId id : ColumnsUsedBy(**bound, pending)) {
-      if (columns.contains(id)) row.push_back({columns[id]->name, columns[id]->value});
+    return QueryForEachRow(written, (*bound)->type, RowFor(scope, ColumnsUsedBy(**bound, pending)));
+  }
+
+  // Returns the items that a star stands for.
+  SqlResult<ast::ExprList> Expand(const ast::Expr& star) const {
+    ast::ExprList items;
+    if (star.kind == ast::ExprKind::kColumnRef) {
+      BindContext alone = ContextOfStored(context_.view);
+      ASSIGN_OR_RETURN(const Scope scope, ScopeIn(&alone));
+      for (const ScopeColumn& column : scope.columns()) {
+        if (column.is_new) continue;
+        auto ref = std::make_unique<ast::ColumnRef>();
+        ref->names = {alias_, column.name};
+        items.push_back(std::move(ref));
+      }
+      return items;
     }
-    return QueryForEachRow(ToSql(written), (*bound)->type, alias_, row);
+    const Resolved& all = *ast::As<ast::Indirection>(star).steps.back().resolved;
+    for (const auto& [origin, name] : ListedOrigins(all)) {
+      ASSIGN_OR_RETURN(items.emplace_back(), CopyOfExpression(star));
+      ast::Indirection::Step& step = ast::As<ast::Indirection>(*items.back()).steps.back();
+      step.type = ast::Indirection::Step::Type::kField;
+      step.resolved = std::make_shared<Resolved>(Resolved{all.answers, {origin, name}});
+    }
+    return items;
   }
 
  private:
+  // Has a column for each of below_.columns.
+  SqlResult<Scope> ScopeIn(BindContext* context) const {
+    Scope scope;
+    scope.AddTable({.alias = alias_});
+    for (const ViewTarget::Column& column : below_.columns) {
+      const ColumnId id =
+          context->columns.Add({.name = column.name, .table = alias_, .type = column.value->type});
+      scope.Add({.name = column.name, .table = alias_, .id = id, .source = {0, column.number}});
+    }
+    if (from_.resolved != nullptr) {
+      RETURN_IF_ERROR(NameColumns(*context, from_, relation_, 0, &scope));
+    } else if (const uint32_t last = LastColumnIn(from_.name); last != 0) {
+      scope.HideColumnsAfter(last);
+    }
+    return scope;
+  }
+
+  RowOfQuery RowFor(const Scope& scope, const std::set<ColumnId>& used) const {
+    using enum Reference::Kind;
+    RowOfQuery row{alias_, {}, {{kSchemaName, 0, 0, scope.tables()[0].schema}}};
+    for (size_t i = 0; i < below_.columns.size(); ++i) {
+      const ScopeColumn& column = scope.columns()[i];
+      if (!used.contains(column.id)) continue;
+      if (!column.is_new) {
+        row.names.push_back({kPlace, static_cast<uint32_t>(row.fields.size())});
+        row.names.push_back({kName, column.is_aliased ? 1U : 0U, 0, column.name});
+      }
+      row.fields.push_back({below_.columns[i].name, below_.columns[i].value});
+    }
+    return row;
+  }
+
   bool IsSystemColumn(const ast::Expr& written) const {
     const bool is_table =
         below_.views.empty() && !below_.table->is_view && !below_.table->is_partitioned();
     if (!is_table || written.kind != ast::ExprKind::kColumnRef) return false;
     const auto& ref = ast::As<ast::ColumnRef>(written);
+    if (from_.resolved != nullptr) {
+      const auto has_name = [&ref](const NamedOrigin& one) {
+        return one.name.detail == ref.names.back();
+      };
+      return !ref.star && IsSystemColumnName(ref.names.back()) &&
+             std::ranges::none_of(ListedOrigins(*from_.resolved), has_name);
+    }
     return !ref.star && ref.names.back() != alias_ &&
            std::ranges::count(below_.columns, ref.names.back(), &ViewTarget::Column::name) == 0;
   }
@@ -165,8 +222,13 @@ class LevelBinder {
     for (const ColumnDescriptor& column : table.columns)
       context->columns.Add({.name = column.name, .table = alias_, .type = column.type});
     Scope scope;
-    scope.AddTable(
-        {.alias = alias_, .relation = table.name, .oid = table.id, .stored = &table, .first = 0});
+    const Reference* const schema = FindResolved(from_.resolved, Reference::Kind::kSchemaName);
+    scope.AddTable({.alias = alias_,
+                    .relation = table.name,
+                    .oid = table.id,
+                    .schema = schema == nullptr ? "" : schema->detail,
+                    .stored = &table,
+                    .first = 0});
     Pending pending;
     ASSIGN_OR_RETURN(ExprPtr value,
                      ExprBinder(context, &scope, nullptr, &pending, {}).Bind(written));
@@ -179,8 +241,9 @@ class LevelBinder {
   }
 
   const ViewDescriptor& view_;
+  const ast::QualifiedName& from_;
+  const Relation& relation_;
   const std::string& alias_;
-  const uint32_t last_column_;  // see LastColumnIn
   const ViewTarget& below_;
   const DescriptorId user_;
   BindContext& context_;
@@ -195,16 +258,16 @@ class Reader {
 
   SqlResult<ViewTarget> Read(const ViewDescriptor& view) {
     if (++depth_ > kLevelsMax) return errors::StatementTooComplex();
-    ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(view.query, &catalog_));
+    ASSIGN_OR_RETURN(const ast::QueryPtr query, OpenQuery(view.query, &catalog_));
     if (const std::string_view why = Obstacle(*query); !why.empty()) {
       return NotUpdatable(what_, view.name, why);
     }
     const auto& select = ast::As<ast::Select>(*query->body);
     const auto& ref = ast::As<ast::TableName>(*select.from[0]);
-    ASSIGN_OR_RETURN(const Relation relation,
-                     catalog_.FindRelation(ref.name.catalog, ref.name.schema, ref.name.name));
+    ASSIGN_OR_RETURN(const Relation relation, LookUpRelation(context_, ref.name));
     ASSIGN_OR_RETURN(ViewTarget target, ReadBelow(relation, view));
-    for (size_t i = 0; i < std::min(ref.alias.columns.size(), target.columns.size()); ++i) {
+    const size_t aliased = ref.resolved != nullptr ? 0 : ref.alias.columns.size();
+    for (size_t i = 0; i < std::min(aliased, target.columns.size()); ++i) {
       target.columns[i].name = ref.alias.columns[i];
     }
     // A partitioned table has no rows of its own, but still routes new ones.
@@ -212,15 +275,16 @@ class Reader {
         what_ != "insert into") {
       target.levels.push_back({.view = view.name, .condition = MakeBool(false)});
     }
-    RETURN_IF_ERROR(CheckSortKeys(view, *query, ref, target));
-    return Apply(view, select, ref, std::move(target));
+    RETURN_IF_ERROR(CheckSortKeys(view, *query, ref, relation, target));
+    return Apply(view, select, ref, relation, std::move(target));
   }
 
  private:
   // An aggregate or a set-returning function in ORDER BY changes which rows the view has.
   SqlStatus CheckSortKeys(const ViewDescriptor& view, const ast::Query& query,
-                          const ast::TableName& from, const ViewTarget& below) {
-    LevelBinder binder(view, from, below, view.owner, &context_);
+                          const ast::TableName& from, const Relation& relation,
+                          const ViewTarget& below) {
+    LevelBinder binder(view, from, relation, below, view.owner, &context_);
     for (const ast::SortItem& key : query.order_by) {
       if (HasSubquery(*key.expr)) continue;
       const SqlResult<ExprPtr> bound = binder.Bind(*key.expr, /*is_condition=*/false);
@@ -260,12 +324,25 @@ class Reader {
 
   // The view over `below`, by which its expressions are bound.
   SqlResult<ViewTarget> Apply(const ViewDescriptor& view, const ast::Select& select,
-                              const ast::TableName& from, ViewTarget below) {
+                              const ast::TableName& from, const Relation& relation,
+                              ViewTarget below) {
     const bool as_invoker = inspects_ || catalog_.AccessOf(view.id).as_invoker;
-    LevelBinder binder(view, from, below, as_invoker ? context_.invoker : view.owner, &context_);
+    LevelBinder binder(view, from, relation, below, as_invoker ? context_.invoker : view.owner,
+                       &context_);
     std::vector<ViewTarget::Column> columns;
-    for (size_t i = 0; i < select.items.size(); ++i) {
-      SqlResult<ExprPtr> value = binder.Bind(*select.items[i].expr, /*is_condition=*/false);
+    ast::ExprList of_stars;
+    std::vector<const ast::Expr*> items;
+    for (const ast::SelectItem& item : select.items) {
+      if (item.expr->resolved == nullptr || !IsStar(*item.expr)) {
+        items.push_back(item.expr.get());
+        continue;
+      }
+      ASSIGN_OR_RETURN(ast::ExprList expanded, binder.Expand(*item.expr));
+      for (ast::ExprPtr& one : expanded)
+        items.push_back(of_stars.emplace_back(std::move(one)).get());
+    }
+    for (size_t i = 0; i < items.size(); ++i) {
+      SqlResult<ExprPtr> value = binder.Bind(*items[i], /*is_condition=*/false);
       if (!value.has_value()) return Explain(view, std::move(value).error());
       const int ordinal = (*value)->kind == ExprKind::kColumn ? (*value)->index : -1;
       const ViewDescriptor::Column& column = view.columns[i];

@@ -6,7 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/routine/reserved_calls.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/stored_query.h"
 
@@ -156,7 +156,7 @@ SqlResult<ExprPtr> JsonBinder::Formatted(ExprPtr value, ast::JsonFormat format) 
 SqlResult<Type> JsonBinder::ResultType(const Clauses& clauses) {
   const ast::TypeName& name = clauses.type;
   TypePtr domain;
-  ASSIGN_OR_RETURN(const Type type, BindType(name, context_.view, &domain));
+  ASSIGN_OR_RETURN(const Type type, LookUpType(context_, name, &domain));
   if (domain != nullptr) return Unsupported("a domain as a result of SQL/JSON is", name.position);
   if (type.id == TypeId::kRecord || type.id == TypeId::kVoid || type.id == TypeId::kUnknown ||
       type.id == TypeId::kAny || IsPolymorphic(type.id)) {
@@ -168,10 +168,6 @@ SqlResult<Type> JsonBinder::ResultType(const Clauses& clauses) {
         .At(name.position);
   }
   if (IsReg(type.id)) context_.traits.needs_system_catalog = true;
-  if (context_.names != nullptr && IsOwnType(type.id)) {
-    context_.names->types.push_back({&name, static_cast<DescriptorId>(EnumOf(type.id)),
-                                     IsTrueArray(type.id) && name.array_bounds.empty()});
-  }
   return type;
 }
 
@@ -189,6 +185,7 @@ SqlResult<Type> JsonBinder::ConstructedType(const Clauses& clauses, const ExprLi
 SqlResult<bool> ExprBinder::IsSqlJson(const ast::FunctionCall& e) {
   if (!MayBeSqlJson(e)) return false;
   if (e.json != nullptr || e.name.size() > 1 || context_.view == nullptr) return true;
+  if (e.resolved != nullptr) return e.resolved->Find(Reference::Kind::kRoutine) == nullptr;
   // These names are ordinary ones in PostgreSQL 15, so applications have such functions.
   ASSIGN_OR_RETURN(const std::vector<CallCandidate> fitting,
                    RoutinesFitting(TextOfCall(e), e.args.size(), context_.view));

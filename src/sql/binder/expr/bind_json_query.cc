@@ -183,7 +183,7 @@ SqlStatus JsonBinder::AddColumn(const Clauses& column, ExprList* args) {
   const ExprPtr any_value = MakeColumn(0, type, column.name);
   ASSIGN_OR_RETURN(const ExprPtr checked, CheckedFields(context_, any_value));
   // A stored query may be older than the constraints, which BindFunctionRef then checks.
-  if (checked != any_value && !context_.mode.in_stored_text) {
+  if (checked != any_value && !context_.mode.in_definition()) {
     return Unsupported("a column of JSON_TABLE with a domain's constraints on a field is",
                        column.type.position);
   }

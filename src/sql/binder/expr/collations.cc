@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -173,8 +173,10 @@ FoundCollation InCurrentDatabase(DescriptorId oid, Collation rules) {
   return {oid, differs ? kCodePointCollation : rules};
 }
 
-bool IsDefinition(const BindContext& context) {
-  return context.mode.prints() || context.names != nullptr;
+// Old text has no form for a pattern under "C": there, even a written COLLATE has no effect on it.
+bool IsWrittenAsText(const BindContext& context) {
+  return context.mode.purpose == TextMode::Purpose::kDefine && context.view != nullptr &&
+         context.view->scope().usable_format < ClusterFormat::kNinth;
 }
 
 }  // namespace
@@ -190,9 +192,8 @@ SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* writ
   ExprPtr& arg = (*args)[*place];
   auto collated =
       std::make_shared<Expr>(*MakeCollate(arg, kCCollationOid, kCCollation, arg->position));
-  collated->implicit = !IsDefinition(context);
+  collated->implicit = !context.mode.prints();
   arg = std::move(collated);
-  if (context.names != nullptr) context.names->collated_as_c.insert(&written->args[*place].value);
   return {};
 }
 
@@ -211,13 +212,13 @@ SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function,
   ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
   if (rules != kCCollation && !place.has_value()) return {};
   const bool may_differ = PatternMayDiffer(function, *args);
-  if (!IsDefinition(context)) {
+  if (!IsWrittenAsText(context)) {
     ASSIGN_OR_RETURN(const bool is_ignored, IgnoresDeclaredC(context));
-    if (!is_ignored && (may_differ || is_ilike)) (*args)[1] = WithRules((*args)[1], kCCollation);
+    if (!is_ignored && !context.mode.prints() && (may_differ || is_ilike))
+      (*args)[1] = WithRules((*args)[1], kCCollation);
     return {};
   }
   if (!may_differ) return {};
-  // Stored text has no form for it: there, even a written COLLATE "C" has no effect on a pattern.
   return Unsupported("in a definition, this pattern under collation \"C\" is", 0)
       .WithHint(is_ilike ? "Write lower(..) LIKE lower(..), or COLLATE \"default\"."
                          : "Use a constant pattern that lists its characters, such as "
@@ -302,10 +303,11 @@ TypeId ResultBy(Collation rules, TypeId result) {
 }
 
 SqlResult<bool> HasCollationsOf(const ast::OnConflict& conflict, const TableDescriptor& table,
-                                const IndexDescriptor& index, CatalogView* view) {
+                                const IndexDescriptor& index, const BindContext& context) {
   for (const ast::OnConflict::ArbiterItem& item : conflict.arbiter) {
     if (item.collation.empty() || item.expr->is_stored) continue;
-    ASSIGN_OR_RETURN(const FoundCollation found, FindCollation(item.collation, view));
+    ASSIGN_OR_RETURN(const FoundCollation found,
+                     LookUpCollation(context, item.collation, item.resolved));
     const auto has_rules = [&](const IndexColumn& part) {
       const Type type = table.columns[static_cast<size_t>(table.OrdinalOf(part.column_id))].type;
       return RulesOfKeys(CollationOf(type.id)) == RulesOfKeys(found.rules);

@@ -45,6 +45,6 @@ ExprPtr WithoutDeclaredRules(ExprPtr arg);
 
 // Whether the index has the rules that the items of the conflict target name with COLLATE.
 SqlResult<bool> HasCollationsOf(const ast::OnConflict& conflict, const TableDescriptor& table,
-                                const IndexDescriptor& index, CatalogView* view);
+                                const IndexDescriptor& index, const BindContext& context);
 
 }  // namespace steno::sql

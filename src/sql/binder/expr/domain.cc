@@ -6,6 +6,8 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/declared_types.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/define_expression.h"
+#include "sql/binder/stored/table_oid.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/collate.h"
@@ -223,17 +225,17 @@ TableDescriptor ValueTable(Type base) {
 
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
                           CatalogView* view, StoredSql* text) {
-  std::vector<uint32_t> columns;
-  SqlResult<ExprPtr> checked = BindCheck(expr, ValueTable(base), settings, text, &columns, view);
+  const TypeDescriptor domain{.base = base};
+  ExpressionDefiner definer(DefinitionPlace::In(domain), settings, view);
+  // Who defines it need not be able to compute it.
+  definer.context().invoker = kRootRoleId;
+  SqlResult<ExprPtr> checked = definer.Bind(expr, kCheckConstruct);
+  if (checked.has_value()) checked = CoerceToBool(definer.context(), *checked, "CHECK");
   // As PostgreSQL, which points into CREATE TABLE alone.
   if (!checked.has_value()) return std::move(checked).error().At(0);
   const ExprPtr bound = *std::move(checked);
-  *text = StoredText(Rewrite(bound, [](const ExprPtr& node) -> ExprPtr {
-    if (node->kind != ExprKind::kColumn) return nullptr;
-    auto value = std::make_shared<Expr>(*node);
-    value->name = "VALUE";
-    return value;
-  }));
+  ASSIGN_OR_RETURN(const StoredSql tree, definer.TreeOf(expr, bound));
+  ASSIGN_OR_RETURN(*text, definer.ForCluster(tree));
   if (!HasCaseWithOperand(*bound)) return {};
   return errors::FeatureNotSupported(
       "CASE with an operand in the check of a domain is not supported");

@@ -3,14 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/expr/known_row.h"
+#include "sql/binder/expr/row_fields.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/result_name.h"
-#include "sql/binder/stored/field_search.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/query_log.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/expr/assign_parts.h"
@@ -49,13 +50,6 @@ SqlError CannotSubscript(Type type, int position) {
       .At(position);
 }
 
-ExprPtr NamedRow(ExprList fields, std::vector<Datum> names, int position,
-                 Type type = Type{TypeId::kRecord}) {
-  auto row = std::make_shared<Expr>(*Node(ExprKind::kRow, type, std::move(fields), position));
-  row->value = Datum::FromArray(ArrayValue::Of(TypeId::kText, std::move(names)));
-  return row;
-}
-
 // 54001 if the copies of `e` in all fields of a row are too large. Nested rows multiply them.
 SqlStatus CheckCopiesInFields(const Expr& e, size_t fields) {
   constexpr size_t kRowNodesMax = 4'000'000;
@@ -73,71 +67,15 @@ ExprPtr WithOperand(ExprPtr value, ExprPtr is_null, const ExprPtr& result) {
   return out;
 }
 
-// Returns the row type of the table or view that has exactly these columns, or else record.
-SqlResult<Type> TypeOfWholeRow(const BindContext& context,
-                               const std::vector<ScopeColumn>& columns) {
-  const Type record{TypeId::kRecord};
-  const DescriptorId relation = columns.empty() ? 0 : columns[0].source.relation;
-  // The expressions that a table stores must not depend on its own type.
-  if (relation < kFirstUserId || context.view == nullptr || context.mode.prints() ||
-      context.mode.from_catalog() || !context.view->as_of().empty()) {
-    return record;
-  }
-  ASSIGN_OR_RETURN(const TypePtr type, context.view->FindType(RowTypeId(relation)));
-  const auto is_same = [&](const TypeField& field, const ScopeColumn& column) {
-    return field.name == column.name && field.type.id == context.columns.Get(column.id).type.id;
-  };
-  return type != nullptr && std::ranges::equal(type->fields, columns, is_same)
-             ? Type{type->type_id()}
-             : record;
-}
-
-// If `row` has a relation's row type, logs the column that the step selects from it. A stored query
-// then depends on that column alone, and follows it when it is renamed.
-SqlStatus NoteRowTypeField(const BindContext& context, const Expr& row, const ast::Indirection& e,
-                           size_t step) {
-  if (context.names == nullptr || !IsComposite(row.type.id)) return {};
-  const DescriptorId id = RelationOfRowType(static_cast<uint32_t>(row.type.id));
-  if (id == 0) return {};
-  ASSIGN_OR_RETURN(const Relation relation, context.view->FindRelation(id));
-  for (const uint32_t number : ColumnNumbersOf(relation)) {
-    if (ColumnName(relation, number) != e.steps[step].field) continue;
-    context.names->fields.push_back({&e, {id, number, false}, step});
-  }
-  return {};
-}
-
-// Returns the fields of the record that a user's function returns; none if they are not known.
-// Calls of a polymorphic function differ in them.
-SqlResult<std::vector<RoutineField>> FieldsOfCall(const BindContext& context, const Expr& call) {
-  const auto latest = context.routine_results.find(call.routine.oid);
-  if (latest == context.routine_results.end()) return std::vector<RoutineField>();
-  if (call.routine.descriptor < kFirstUserId) return latest->second.fields;
-  ASSIGN_OR_RETURN(const RoutinePtr all, context.view->FindRoutines(call.routine.descriptor));
-  const Routine& routine = *all->Find(call.routine.oid);
-  if (routine.result_row_of != 0) {
-    ASSIGN_OR_RETURN(const Relation relation, context.view->FindRelation(routine.result_row_of));
-    return FieldsOf(relation);
-  }
-  ASSIGN_OR_RETURN(RoutineResult result,
-                   ResultOf(WithResultTypes(routine, call.args).value_or(routine), context.view));
-  if (!result.is_row) result.fields.clear();
-  return std::move(result.fields);
-}
-
-// Whether the expression must not be evaluated once for each field of a row.
-bool HasVolatileCall(const Expr& e) {
-  return AnyNode(e, [](const Expr& node) {
-    if (IsRoutineCall(node)) return node.routine.is_volatile;
-    return node.function != nullptr && node.function->volatility == Volatility::kVolatile;
-  });
-}
-
 }  // namespace
 
 void KeepRowShape(BindContext* context, const Expr& e, ColumnId id) {
   if (e.type.id != TypeId::kRecord) return;
-  if (context->field_search != nullptr) context->field_search->NoteColumn(id, e);
+  if (context->resolutions != nullptr) {
+    // Binding the value has loaded what this needs.
+    if (auto origins = OriginsOfFields(*context, e); origins.has_value())
+      context->resolutions->record_fields()[id] = *std::move(origins);
+  }
   std::vector<RowField> fields;
   if (const Expr* row = RowOf(e)) {
     for (size_t i = 0; i < row->args.size(); ++i) {
@@ -250,17 +188,51 @@ SqlResult<ExprPtr> ExprBinder::PopulatedRows(const std::string& function, const 
 }
 
 const ScopeTable* ExprBinder::FindTable(const std::string& alias) const {
+  return scope_ == nullptr ? nullptr : scope_->FindAlias(alias);
+}
+
+SqlResult<ExprPtr> ExprBinder::BindOwnRow(const ast::Expr& e) {
+  // It is in the outermost scope, or else a variable of a trigger.
+  const Scope* outermost = nullptr;
   for (const Scope* scope = scope_; scope != nullptr; scope = scope->parent()) {
-    for (const ScopeTable& table : scope->tables()) {
-      if (table.alias == alias) return &table;
-    }
+    if (!scope->tables().empty()) outermost = scope;
   }
-  return nullptr;
+  const RowList row{static_cast<RowList::Row>(e.resolved->Find(Reference::Kind::kOwnRow)->id)};
+  const bool is_of_table = row.row == RowList::Row::kOfTable;
+  if (is_of_table && outermost == nullptr) return Unsupported("a row as a value is", e.position);
+  auto present = std::make_shared<ast::ColumnRef>();
+  present->names = {is_of_table ? outermost->tables()[0].alias : std::string(row.name())};
+  present->position = e.position;
+  const Reference* const column = e.resolved->Find(Reference::Kind::kOwnColumn);
+  present->star = column == nullptr || e.resolved->Find(Reference::Kind::kName) != nullptr;
+  if (!present->star) present->names.push_back(column->detail);
+  if (context_.log != nullptr) context_.log->made.push_back(present);
+  const ScopedValue in_outermost(&scope_, outermost != nullptr ? outermost : scope_);
+  ASSIGN_OR_RETURN(ExprPtr value, BindColumn(*present));
+  return present->star ? InStoredOrder(value, *e.resolved) : value;
+}
+
+SqlResult<ExprPtr> ExprBinder::BindRowList(const ast::RowExpr& e) {
+  if (FindResolved(e.resolved, Reference::Kind::kOwnRow) != nullptr) return BindOwnRow(e);
+  ExprList fields;
+  std::vector<Datum> names;
+  for (const ast::ExprPtr& field : std::span(e.fields).first(e.fields.size() - 1)) {
+    // A whole row needs none of its columns.
+    const Unnoted unnoted(&context_);
+    ASSIGN_OR_RETURN(fields.emplace_back(), Bind(*field));
+    names.push_back(Datum::String(ast::As<ast::ColumnRef>(*field).names.back()));
+  }
+  if (scope_ != nullptr && !scope_->tables().empty()) {
+    const ast::Names& first = ast::As<ast::ColumnRef>(*e.fields[0]).names;
+    NoteWholeRow(context_, e.resolved,
+                 first.size() > 1 ? FindTable(first[0]) : &scope_->tables()[0], names);
+  }
+  return NamedRow(std::move(fields), std::move(names), e.position);
 }
 
 SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
   if (!e.names.empty() && (scope_ == nullptr || FindTable(e.names.back()) == nullptr)) {
-    ASSIGN_OR_RETURN(ExprPtr record, FindVariable(e.names, e.position));
+    ASSIGN_OR_RETURN(ExprPtr record, FindVariable(e));
     if (record != nullptr) return record;
   }
   if (e.names.empty() || scope_ == nullptr) return Unsupported("a row as a value is", e.position);
@@ -270,17 +242,19 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
   all.position = e.position;
   ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope_->Expand(all));
   const ScopeTable* table = FindTable(e.names.back());
-  if (table != nullptr && table->plain_value) return context_.columns.Ref(columns[0].id);
+  if (table != nullptr && table->plain_value) {
+    NoteWholeRow(context_, e.resolved, table, {});
+    return context_.columns.Ref(columns[0].id);
+  }
   ExprList fields;
   std::vector<Datum> names;
   for (const ScopeColumn& column : columns) {
     context_.reads.columns.push_back(column.id);
     fields.push_back(context_.columns.Ref(column.id));
-    names.push_back(Datum::String(column.name));
+    names.push_back(Datum::String(DistinctFieldName(column, columns)));
+    if (!table->keeps_names) NoteColumnUse(context_, column.id);
   }
-  if (context_.names != nullptr && !columns.empty()) {
-    context_.names->columns.push_back({&e, columns[0].source, e.names.back(), /*row=*/true});
-  }
+  NoteWholeRow(context_, e.resolved, table, names);
   ASSIGN_OR_RETURN(const Type type, TypeOfWholeRow(context_, columns));
   ExprPtr row = NamedRow(std::move(fields), std::move(names), e.position, type);
   if (context_.log != nullptr) {
@@ -299,23 +273,23 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
 SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
   ExprList values;
   std::vector<NamedField> fields;
-  if (e.kind == ast::ExprKind::kIndirection) {
-    if (context_.names != nullptr) return Unsupported("a row as a value in a view is", e.position);
+  const auto* const ref =
+      e.kind == ast::ExprKind::kColumnRef ? &ast::As<ast::ColumnRef>(e) : nullptr;
+  if (ref == nullptr) {
     ASSIGN_OR_RETURN(fields, BindAllFields(ast::As<ast::Indirection>(e)));
+  } else if (ref->names.empty() || FindTable(ref->names.back()) == nullptr ||
+             FindResolved(e.resolved, Reference::Kind::kOwnRow) != nullptr) {
+    ASSIGN_OR_RETURN(const ExprPtr row, BindColumn(*ref));
+    ASSIGN_OR_RETURN(fields, SelectFields(row, e.resolved, e.position));
   } else {
-    const auto& ref = ast::As<ast::ColumnRef>(e);
-    // Also notes the use of the columns, for privileges and for views.
-    ASSIGN_OR_RETURN(const ExprPtr row, BindWholeRow(ref));
-    if (FindTable(ref.names.back()) == nullptr) {
-      ASSIGN_OR_RETURN(fields, FieldsOf(row, e.position));
-    } else {
-      ASSIGN_OR_RETURN(const std::vector<ScopeColumn> columns, scope_->Expand(ref));
-      for (const ScopeColumn& column : columns) {
-        if (column.is_new) continue;
-        ExprPtr value = context_.columns.Ref(column.id);
-        if (context_.log != nullptr) value = context_.log->NoteColumn(ref, column, *scope_, value);
-        values.push_back(std::move(value));
-      }
+    ASSIGN_OR_RETURN(std::vector<ScopeColumn> columns, scope_->Expand(*ref));
+    std::erase_if(columns, [](const ScopeColumn& column) { return column.is_new; });
+    NoteStar(context_, *ref, columns, FindTable(ref->names.back()));
+    for (const ScopeColumn& column : columns) {
+      context_.reads.columns.push_back(column.id);
+      ExprPtr value = context_.columns.Ref(column.id);
+      if (context_.log != nullptr) value = context_.log->NoteColumn(*ref, column, *scope_, value);
+      values.push_back(std::move(value));
     }
   }
   if (!fields.empty()) RETURN_IF_ERROR(CheckCopiesInFields(*fields[0].value, fields.size()));
@@ -326,7 +300,7 @@ SqlResult<ExprList> ExprBinder::ExpandStar(const ast::Expr& e) {
 SqlResult<ExprList> ExprBinder::BindValuesRow(const ast::ExprList& row) {
   ExprList values;
   for (const ast::ExprPtr& e : row) {
-    // Stars are stored written out. One that release 0.3 stored means the row as one value.
+    // Old text has its stars written out, but for one that means the row as one value.
     if (!IsStar(*e) || e->is_stored) {
       ASSIGN_OR_RETURN(values.emplace_back(), Bind(*e));
       continue;
@@ -334,17 +308,6 @@ SqlResult<ExprList> ExprBinder::BindValuesRow(const ast::ExprList& row) {
     ASSIGN_OR_RETURN(const ExprList fields, ExpandStar(*e));
     if (fields.empty()) return Unsupported("a row without fields in VALUES is", e->position);
     values.insert(values.end(), fields.begin(), fields.end());
-    if (context_.names == nullptr) continue;
-    const auto& ref = ast::As<ast::ColumnRef>(*e);
-    if (FindTable(ref.names.back()) == nullptr) {
-      return Unsupported("the fields of a variable in stored VALUES are", e->position);
-    }
-    ASSIGN_OR_RETURN(std::vector<ScopeColumn> columns, scope_->Expand(ref));
-    for (const ScopeColumn& column : columns) {
-      if (std::ranges::count(columns, column.name, &ScopeColumn::name) == 1) continue;
-      return Unsupported("in stored VALUES, a star over columns of the same name is", e->position);
-    }
-    context_.names->stars.push_back({&row, &ref, std::move(columns)});
   }
   return values;
 }
@@ -409,10 +372,46 @@ SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::BindAllFields(
   ASSIGN_OR_RETURN(ExprPtr value, BindTyped(*e.operand));
   for (const Step& step : std::span(e.steps).first(e.steps.size() - 1)) {
     ASSIGN_OR_RETURN(value, step.type == StepType::kField
-                                ? BindField(value, step.field, e.position)
+                                ? SelectField(value, step.field, step.resolved, e.position)
                                 : BindSubscripts(value, {&step, 1}, e.position));
   }
-  return FieldsOf(value, e.position);
+  return SelectFields(value, e.steps.back().resolved, e.position);
+}
+
+SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::SelectFields(const ExprPtr& value,
+                                                                        const ast::Resolution& node,
+                                                                        int position) {
+  ASSIGN_OR_RETURN(std::vector<NamedField> fields, FieldsOf(value, position));
+  if (node == nullptr) {
+    RETURN_IF_ERROR(NoteFields(context_, node, *value, fields, 0, fields.size()));
+    return fields;
+  }
+  std::vector<NamedField> selected;
+  for (const auto& [origin, name] : ListedOrigins(*node)) {
+    ASSIGN_OR_RETURN(const std::string present, PresentNameOf(origin, context_.view));
+    const bool is_in_place = origin.kind == Reference::Kind::kPlace && origin.id < fields.size() &&
+                             fields[origin.id].name == present;
+    const auto found = is_in_place ? fields.begin() + origin.id
+                                   : std::ranges::find(fields, present, &NamedField::name);
+    if (found == fields.end()) return errors::UndefinedColumn(name.detail).At(position);
+    selected.push_back({name.detail, found->value});
+  }
+  return selected;
+}
+
+SqlResult<ExprPtr> ExprBinder::SelectField(const ExprPtr& value, const std::string& name,
+                                           const ast::Resolution& node, int position) {
+  if (node != nullptr) {
+    ASSIGN_OR_RETURN(const std::vector<NamedField> stored, SelectFields(value, node, position));
+    if (stored.size() == 1) return stored[0].value;
+  }
+  ASSIGN_OR_RETURN(ExprPtr field, BindField(value, name, position));
+  if (context_.resolutions == nullptr) return field;
+  ASSIGN_OR_RETURN(const std::vector<NamedField> all, FieldsOf(value, position));
+  const auto place =
+      static_cast<size_t>(std::ranges::find(all, name, &NamedField::name) - all.begin());
+  RETURN_IF_ERROR(NoteFields(context_, node, *value, all, place, place + 1));
+  return field;
 }
 
 SqlResult<ExprPtr> ExprBinder::BindField(const ExprPtr& value, const std::string& name,
@@ -436,20 +435,19 @@ SqlResult<ExprPtr> ExprBinder::BindField(const ExprPtr& value, const std::string
       .At(position);
 }
 
-ExprPtr ExprBinder::NoteField(const ast::Indirection& e, ExprPtr value) {
-  if (context_.names == nullptr && context_.log == nullptr) return value;
-  const auto& row = ast::As<ast::ColumnRef>(*e.operand);
-  ast::ColumnRef all;
-  all.names = row.names;
-  all.star = true;
-  const SqlResult<std::vector<ScopeColumn>> columns = scope_->Expand(all);
-  if (!columns.has_value()) return value;
-  const auto column = std::ranges::find(*columns, e.steps[0].field, &ScopeColumn::name);
-  if (column == columns->end()) return value;
-  if (context_.names != nullptr && column->source.number != 0) {
-    context_.names->fields.push_back({&e, column->source});
+ExprPtr ExprBinder::NoteField(const ast::Indirection& e, const ExprPtr& row, ExprPtr value) {
+  if (context_.log == nullptr || scope_ == nullptr || value->kind != ExprKind::kColumn ||
+      !IsWholeRow(*row)) {
+    return value;
   }
-  return context_.log == nullptr ? value : context_.log->NoteColumn(row, *column, *scope_, value);
+  for (const Scope* scope = scope_; scope != nullptr; scope = scope->parent()) {
+    const auto& written = ast::As<ast::ColumnRef>(*e.operand);
+    for (const ScopeColumn& column : scope->columns()) {
+      if (column.id == value->index && column.table == written.names.back())
+        return context_.log->NoteColumn(written, column, *scope_, value);
+    }
+  }
+  return value;
 }
 
 SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
@@ -458,7 +456,7 @@ SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
   for (size_t i = 0; i < steps.size();) {
     if (steps[i].type == StepType::kStar) return Unsupported("a row as a value is", e.position);
     if (steps[i].type == StepType::kField) {
-      SqlResult<ExprPtr> field = BindField(value, steps[i].field, e.position);
+      SqlResult<ExprPtr> field = SelectField(value, steps[i].field, steps[i].resolved, e.position);
       const bool of_table = i == 0 && e.operand->kind == ast::ExprKind::kColumnRef &&
                             (value->type.id == TypeId::kRecord || IsWholeRow(*value));
       if (of_table && !field.has_value() && field.error().sqlstate == sqlstate::kUndefinedColumn) {
@@ -466,11 +464,8 @@ SqlResult<ExprPtr> ExprBinder::BindIndirection(const ast::Indirection& e) {
                                        steps[i].field)
             .At(e.operand->position);
       }
-      if (context_.field_search != nullptr)
-        RETURN_IF_ERROR(context_.field_search->Note(*value, steps[i].field, context_.view));
-      if (!of_table) RETURN_IF_ERROR(NoteRowTypeField(context_, *value, e, i));
-      ASSIGN_OR_RETURN(value, std::move(field));
-      if (of_table) value = NoteField(e, std::move(value));
+      RETURN_IF_ERROR(field);
+      value = of_table ? NoteField(e, value, *std::move(field)) : *std::move(field);
       ++i;
       continue;
     }
@@ -579,8 +574,16 @@ SqlResult<ExprPtr> ExprBinder::BindSubscripts(const ExprPtr& value, std::span<co
 SqlResult<ExprPtr> ExprBinder::AssignField(const ExprPtr& whole, const ast::TargetColumn& target,
                                            std::span<const ast::Indirection::Step> steps,
                                            ExprPtr value) {
-  const std::string& name = steps[0].field;
+  std::string name = steps[0].field;
   ASSIGN_OR_RETURN(const std::vector<NamedField> fields, FieldsOf(whole, target.position));
+  const auto place =
+      static_cast<size_t>(std::ranges::find(fields, name, &NamedField::name) - fields.begin());
+  RETURN_IF_ERROR(NoteFields(context_, steps[0].resolved, *whole, fields, place,
+                             std::min(place + 1, fields.size())));
+  if (steps[0].resolved != nullptr && !steps[0].resolved->own.empty()) {
+    ASSIGN_OR_RETURN(name, PresentNameOf(steps[0].resolved->own[0], context_.view));
+    if (context_.log != nullptr) context_.log->present_names[&steps[0].field] = name;
+  }
   ExprList args;
   bool found = false;
   // The row of an earlier assignment would otherwise be copied into each field.

@@ -37,7 +37,7 @@ SqlResult<bool> NamesExtensionOperator(std::string_view schema, std::string_view
                                        const BindContext& context) {
   if (schema.empty() || schema == "pg_catalog" || schema.starts_with(kByIdSchema)) return false;
   // Stored text has the operators of users by their ids, and the extension may have moved since.
-  if (context.mode.in_stored_text) schema = "public";
+  if (context.mode.in_definition()) schema = "public";
   for (const TypeId type : operands) {
     ASSIGN_OR_RETURN(const bool is_there,
                      IsExtensionIn(schema, ExtensionOfType(type), context.view));

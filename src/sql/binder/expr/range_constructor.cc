@@ -3,7 +3,8 @@
 #include <algorithm>
 
 #include "sql/binder/coerce.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/range_constructors.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/types/coercion.h"
@@ -53,8 +54,8 @@ SqlResult<ExprPtr> BindRangeConstructor(BindContext& context, const RoutineCallT
   const TypeId only = args.size() == 1 && !call.variadic ? args[0]->type.id : TypeId::kInvalid;
   const bool is_cast = only == TypeId::kUnknown || only == type.id || IsStringType(only);
   if (!is_cast && !std::ranges::equal(args, parameters, fits)) return ExprPtr();
-  if (context.names != nullptr && call.written != nullptr)
-    context.names->routines.push_back({call.written, id, 0});
+  if (call.written != nullptr)
+    NoteResolved(context, call.written->resolved, {Reference::Kind::kType, id});
   if (is_cast) return ExplicitCast(context, args[0], type, call.position);
   for (size_t i = 0; i < args.size(); ++i) {
     ASSIGN_OR_RETURN(args[i], CoerceArgument(context, args[i], parameters[i]));

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "sql/binder/coerce.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/temporary.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 
@@ -45,18 +47,25 @@ SqlResult<bool> RowConvertsTo(const BindContext& context, DescriptorId relation,
 SqlResult<ExprPtr> CastToRelation(BindContext& context, const ast::TypeName& name,
                                   const ExprPtr& operand, int position) {
   const bool is_row = operand->kind == ExprKind::kRow;
-  // Views keep names as ids, which these types have not.
-  const bool possible = context.view != nullptr && context.names == nullptr;
-  if (!possible || !name.array_bounds.empty() || (!is_row && !IsNullConstant(*operand)))
+  if (context.view == nullptr || !name.array_bounds.empty() ||
+      (!is_row && !IsNullConstant(*operand)))
     return ExprPtr();
   const std::string schema = name.names.size() > 1 ? name.names[name.names.size() - 2] : "";
-  const SqlResult<Relation> relation = context.view->FindRelation("", schema, name.names.back());
+  const ast::QualifiedName named{
+      .schema = schema, .name = name.names.back(), .resolved = name.resolved};
+  const SqlResult<Relation> relation = [&] {
+    const Unnoted unnoted(&context);
+    return LookUpRelation(context, named);
+  }();
   if (!relation.has_value()) {
     if (IsNeedsLoading(relation.error())) return relation.error();
     return ExprPtr();
   }
   const std::vector<TypeField> fields = ColumnsOf(*relation);
-  if (fields.empty()) return ExprPtr();
+  // A definition could outlive a temporary table.
+  if (fields.empty() || (context.resolutions != nullptr && IsTemporary(IdOf(*relation))))
+    return ExprPtr();
+  NoteResolved(context, name.resolved, {Reference::Kind::kRelation, IdOf(*relation)});
   if (is_row && operand->args.size() != fields.size()) {
     return errors::Make(sqlstate::kCannotCoerce, "cannot cast type record to " + name.names.back())
         .At(position);

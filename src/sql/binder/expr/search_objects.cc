@@ -3,8 +3,9 @@
 #include <string>
 
 #include "sql/binder/expr/extension_schemas.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/stored_values.h"
 #include "sql/catalog/describe/relation_name.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/search_calls.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
@@ -75,7 +76,7 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
   const std::string schema = parts.size() > 1 ? parts[parts.size() - 2] : "";
   if (type == kRegDictionaryType && parts.back() == "unaccent") {
     // The extension may have moved since the text was stored.
-    const std::string named = context.mode.in_stored_text ? "public" : schema;
+    const std::string named = context.mode.in_definition() ? "public" : schema;
     ASSIGN_OR_RETURN(const bool is_there, IsExtensionIn(named, "unaccent", context.view));
     if (is_there) return MakeConstant(Type{type}, Datum::Int(kUnaccentDictionary));
   }
@@ -83,12 +84,7 @@ SqlResult<ExprPtr> ReadSearchLiteral(BindContext& context, const Expr& literal, 
       const DefinitionPtr object,
       WithPosition(FindSearchObject(SearchClassOf(type), schema, parts.back(), context.view),
                    literal.position));
-  const std::string marker = ToMarker({Reference::Kind::kRoutine, object->id, object->id});
-  if (NameLog* const log = context.names;
-      log != nullptr && log->literals.contains(literal.position)) {
-    log->values.push_back({log->literals.at(literal.position), marker});
-    log->routine_constants.emplace_back(object->id, object->id);
-  }
+  NoteLiteral(context, literal, Type{type}, {{Reference::Kind::kRoutine, object->id, object->id}});
   auto constant = std::make_shared<Expr>(literal);
   constant->type = Type{type};
   constant->value = Datum::Int(object->id);

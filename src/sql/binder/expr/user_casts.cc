@@ -6,7 +6,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr_binder.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/types/text/collation.h"
 #include "sql/types/values.h"
@@ -52,13 +52,51 @@ SqlResult<ExprPtr> CastThroughText(BindContext& context, ExprPtr value, TypeId t
   return value;
 }
 
-void LogCastAsCall(const ast::TypeCast* written, const StoredSql& function, NameLog* log) {
-  std::string name = function.bytes().substr(function.bytes().find('.') + 1);
-  if (const auto own = function.Find(Reference::Kind::kRoutine)) {
-    name = ToMarker({Reference::Kind::kRoutine, own->id, own->part});
-    log->routine_constants.emplace_back(own->id, own->part);
+// A stored tree has a copy, and so depends on the function but not on the cast.
+struct UserCast {
+  CastContext context = CastContext::kExplicit;
+  bool by_element = false;
+  StoredSql function = {};
+};
+
+Reference KeyOfCast(TypeId from, TypeId to) {
+  return {Reference::Kind::kCast, static_cast<uint32_t>(from), static_cast<uint32_t>(to)};
+}
+
+// By their stored numbers.
+constexpr CastContext kStoredCastContexts[] = {CastContext::kImplicit, CastContext::kAssignment,
+                                               CastContext::kExplicit};
+
+void NoteCast(const BindContext& context, TypeId from, TypeId to, const UserCast& cast) {
+  using enum Reference::Kind;
+  if (context.resolutions == nullptr) return;
+  const auto number = static_cast<uint32_t>(std::ranges::find(kStoredCastContexts, cast.context) -
+                                            std::begin(kStoredCastContexts));
+  const std::optional<Reference> own = cast.function.Find(kRoutine);
+  context.resolutions->NoteAnswer(KeyOfCast(from, to),
+                                  {{kNumber, number, cast.by_element ? 1U : 0U},
+                                   own.value_or(Reference{kText, 0, 0, cast.function.bytes()})});
+}
+
+SqlResult<std::optional<UserCast>> FindUserCast(const BindContext& context, TypeId from,
+                                                TypeId to) {
+  std::optional<UserCast> none;
+  if (context.mode.tree != nullptr) {
+    const std::vector<Reference>* const stored = FindAnswer(context, KeyOfCast(from, to));
+    if (stored == nullptr || stored->size() != 2) return none;
+    const Reference& function = stored->back();
+    const bool is_built_in = function.kind == Reference::Kind::kText;
+    return std::optional(
+        UserCast{kStoredCastContexts[stored->front().id % std::size(kStoredCastContexts)],
+                 stored->front().part != 0,
+                 StoredSql::Name(is_built_in ? function.detail : ToMarker(function))});
   }
-  log->casts.push_back({written, {std::move(name)}});
+  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(context.view));
+  const CatalogDefinition* const cast =
+      casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
+  if (cast == nullptr) return none;
+  const auto& details = cast->As<CastDefinition>();
+  return std::optional(UserCast{details.context, details.target.type.id != to, details.function});
 }
 
 // NULL stays NULL, even if the function in `cast` is not strict.
@@ -83,10 +121,9 @@ ExprPtr CastUnlessNull(const BindContext& context, const ExprPtr& value, const E
 SqlResult<ExprPtr> WithJsonCast(BindContext& context, const ExprPtr& value) {
   const TypeId from = value->type.id;
   if (!IsOwnType(from) || IsRowType(from) || IsTrueArray(from)) return value;
-  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(context.view));
-  const CatalogDefinition* const cast =
-      casts == nullptr ? nullptr : ChooseUserCast(*casts, from, TypeId::kJson);
-  if (cast == nullptr || cast->As<CastDefinition>().function.empty()) return value;
+  ASSIGN_OR_RETURN(const std::optional<UserCast> cast, FindUserCast(context, from, TypeId::kJson));
+  if (!cast.has_value() || cast->function.empty()) return value;
+  NoteCast(context, from, TypeId::kJson, *cast);
   ASSIGN_OR_RETURN(const ExprPtr json,
                    ExplicitCast(context, value, Type{TypeId::kJson}, value->position));
   return CastUnlessNull(context, value, json);
@@ -111,7 +148,7 @@ TypeId DeclaredTypeIdOf(const Expr& value) {
 }
 
 SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
-                                 CastContext cast_context, const ast::TypeCast* written) {
+                                 CastContext cast_context) {
   const TypeId from = DeclaredTypeIdOf(*value);
   const TypeId to = Uncollated(target.id);
   if (context.view == nullptr || from == to || from == TypeId::kUnknown) return ExprPtr();
@@ -119,28 +156,15 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
   const bool has_builtin = builtin.has_value() && builtin->context <= cast_context;
   if (has_builtin && (context.mode.in_stored_text || !MayReplaceBuiltinCast(from, to)))
     return ExprPtr();
-  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(context.view));
-  const CatalogDefinition* const cast =
-      casts == nullptr ? nullptr : ChooseUserCast(*casts, from, to);
-  if (cast == nullptr) return ExprPtr();
-  const auto& details = cast->As<CastDefinition>();
-  if (details.context > cast_context) return ExprPtr();
-  const StoredSql& function = details.function;
+  ASSIGN_OR_RETURN(const std::optional<UserCast> cast, FindUserCast(context, from, to));
+  if (!cast.has_value() || cast->context > cast_context) return ExprPtr();
+  const StoredSql& function = cast->function;
   if (function.empty() && has_builtin) return ExprPtr();
-  const bool by_element = details.target.type.id != to;
+  const bool by_element = cast->by_element;
   if (by_element && !function.empty()) {
     return Unsupported("casting an array by the cast function of its elements is", value->position);
   }
-  if (context.names != nullptr && written != nullptr && !function.empty()) {
-    LogCastAsCall(written, function, context.names);
-  } else if (context.names != nullptr && written != nullptr) {
-    context.names->casts.push_back({written, {}, by_element});
-  } else if (context.names != nullptr && has_builtin && cast_context == CastContext::kExplicit) {
-    return Unsupported("in a stored query, this form of a user-defined cast is", value->position)
-        .WithHint("Cast the single value with CAST.");
-  } else if (context.names != nullptr) {
-    context.names->routine_constants.emplace_back(casts->id, cast->oid);
-  }
+  NoteCast(context, from, to, *cast);
   Pending pending;
   ExprBinder binder(&context, nullptr, nullptr, &pending, {.construct = "casts"});
   ASSIGN_OR_RETURN(ExprPtr result, function.empty()
@@ -151,8 +175,9 @@ SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Typ
 }
 
 SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList* args) {
-  // The expressions of a table have their casts written out, and must not gain later ones.
-  if (context.view == nullptr || context.mode.from_catalog()) return {};
+  // Old text has the casts of a table's expressions written out, and must not gain later ones.
+  const bool is_written_out = context.mode.from_catalog() && context.mode.in_stored_text;
+  if (context.view == nullptr || is_written_out || context.log != nullptr) return {};
   const bool of_json = name.starts_with("json_") || name.starts_with("jsonb_");
   const std::string_view builder = of_json ? name.substr(name.find('_') + 1) : std::string_view();
   const bool has_keys = builder == "build_object" || builder.starts_with("object_agg");
@@ -193,12 +218,20 @@ SqlStatus ApplyAggregateCasts(BindContext& context, std::string_view name, Aggre
   return {};
 }
 
-SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view) {
+SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error,
+                                                 const BindContext& context) {
   ImplicitCasts::Pairs pairs;
   const bool is_about_types =
       error.sqlstate == sqlstate::kUndefinedFunction || error.sqlstate == sqlstate::kCannotCoerce;
-  if (view == nullptr || !is_about_types) return pairs;
-  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(view));
+  if (context.view == nullptr || !is_about_types) return pairs;
+  if (context.mode.tree != nullptr) {
+    for (const auto& [key, answer] : *context.mode.tree->answers) {
+      if (key.kind == Reference::Kind::kCast && !answer.empty() && answer[0].id == 0)
+        pairs.emplace_back(TypeId{key.id}, TypeId{key.part});
+    }
+    return pairs;
+  }
+  ASSIGN_OR_RETURN(const DefinitionPtr casts, CastsOfDatabase(context.view));
   if (casts == nullptr) return pairs;
   for (const CatalogDefinition& cast : casts->definitions) {
     if (cast.As<CastDefinition>().context != CastContext::kImplicit) continue;

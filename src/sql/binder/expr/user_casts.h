@@ -11,9 +11,9 @@
 
 namespace steno::sql {
 
-// Returns null unless a user-defined cast applies. `written`: the syntax of the cast, if any.
+// Returns null unless a user-defined cast applies.
 SqlResult<ExprPtr> ApplyUserCast(BindContext& context, const ExprPtr& value, Type target,
-                                 CastContext cast_context, const ast::TypeCast* written = nullptr);
+                                 CastContext cast_context);
 
 // `||` and the functions that build JSON take any type, and convert it by its user-defined cast, if
 // it has one. Applies these casts to the arguments; does nothing for other names.
@@ -22,7 +22,7 @@ SqlStatus ApplyOutputCasts(BindContext& context, std::string_view name, ExprList
 SqlStatus ApplyAggregateCasts(BindContext& context, std::string_view name, AggregateCall* call);
 
 // Returns the implicit casts of the database if `error` says that types do not fit; else none.
-SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, CatalogView* view);
+SqlResult<ImplicitCasts::Pairs> CastsToRetryWith(const SqlError& error, const BindContext& context);
 
 // Calls `resolve`, which chooses an overload or a common type. If that finds none, calls it again
 // with the user-defined implicit casts.
@@ -30,8 +30,7 @@ template <typename Resolve>
 auto WithUserCasts(const BindContext& context, Resolve resolve) -> decltype(resolve()) {
   auto resolved = resolve();
   if (resolved.has_value()) return resolved;
-  ASSIGN_OR_RETURN(const ImplicitCasts::Pairs pairs,
-                   CastsToRetryWith(resolved.error(), context.view));
+  ASSIGN_OR_RETURN(const ImplicitCasts::Pairs pairs, CastsToRetryWith(resolved.error(), context));
   if (pairs.empty()) return resolved;
   const ImplicitCasts casts(&pairs);
   return resolve();

@@ -5,8 +5,9 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/extension_schemas.h"
 #include "sql/binder/expr/user_casts.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/objects/definitions.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/extension_names.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
@@ -18,6 +19,17 @@
 
 namespace steno::sql {
 namespace {
+
+std::vector<TypeId> UncollatedTypesOf(const ExprList& operands) {
+  std::vector<TypeId> types;
+  for (const ExprPtr& operand : operands) types.push_back(Uncollated(operand->type.id));
+  return types;
+}
+
+Reference KeyOfOperands(std::string_view name, const std::vector<TypeId>& types) {
+  return {Reference::Kind::kOperands, static_cast<uint32_t>(types[0]),
+          static_cast<uint32_t>(types.back()), std::string(name)};
+}
 
 std::vector<TypeId> OperandTypes(const CatalogDefinition& op) {
   return BaseTypes(op.As<OperatorDefinition>().operands);
@@ -62,19 +74,33 @@ bool IsSettledOperator(std::string_view name, std::span<const TypeId> operands) 
   });
 }
 
+std::optional<Reference> UserOperator::StoredOperator(const std::vector<TypeId>& types) const {
+  if (written_ == nullptr) {
+    const std::vector<Reference>* const implied = FindAnswer(context_, KeyOfOperands(name_, types));
+    if (implied == nullptr || implied->empty() || context_.mode.in_stored_text) return std::nullopt;
+    return implied->front();
+  }
+  if (written_->resolved != nullptr) {
+    const Reference* const stored = written_->resolved->Find(Reference::Kind::kRoutine);
+    return stored == nullptr ? std::nullopt : std::optional(*stored);
+  }
+  if (!schema_.starts_with(kByIdSchema)) return std::nullopt;
+  const StoredRoutine id = RoutineNamedById(schema_.substr(kByIdSchema.size()));
+  return Reference{Reference::Kind::kRoutine, id.all, id.oid};
+}
+
 SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
     const std::vector<TypeId>& types) const {
   CatalogView& view = *context_.view;
   std::vector<Overload> overloads;
-  if (schema_.starts_with(kByIdSchema)) {
-    const StoredRoutine id = RoutineNamedById(schema_.substr(kByIdSchema.size()));
-    ASSIGN_OR_RETURN(const DefinitionPtr all, view.FindDefinitions(id.all));
+  if (const std::optional<Reference> stored = StoredOperator(types)) {
+    ASSIGN_OR_RETURN(const DefinitionPtr all, view.FindDefinitions(stored->id));
     if (all == nullptr || all->definition_class() != DefinitionClass::kOperator) return overloads;
-    const CatalogDefinition* const op = all->Find(id.oid);
+    const CatalogDefinition* const op = all->Find(stored->part);
     if (op != nullptr) overloads.push_back({all, op, OperandTypes(*op)});
     return overloads;
   }
-  if (context_.mode.in_stored_text) return overloads;
+  if (context_.mode.in_definition()) return overloads;
   const SearchPath& path = view.path();
   if (schema_.empty() && path.BeginsWithCatalog() && IsSettledOperator(name_, types))
     return overloads;
@@ -112,8 +138,7 @@ std::string UserOperator::Signature(const std::vector<TypeId>& types) const {
 
 SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   if (context_.view == nullptr || schema_ == "pg_catalog") return false;
-  std::vector<TypeId> types;
-  for (const ExprPtr& operand : operands) types.push_back(Uncollated(operand->type.id));
+  std::vector<TypeId> types = UncollatedTypesOf(operands);
   ASSIGN_OR_RETURN(std::vector<Overload> overloads, WithPosition(Overloads(types), position_));
   ASSIGN_OR_RETURN(const bool of_extension,
                    NamesExtensionOperator(schema_, name_, types, context_));
@@ -137,7 +162,7 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   if (!chosen.has_value()) {
     if (may_be_builtin && chosen.error().sqlstate == sqlstate::kUndefinedFunction) return false;
     // This reports a schema that does not exist.
-    if (!may_be_builtin && !schema_.starts_with(kByIdSchema)) {
+    if (!may_be_builtin && !context_.mode.in_definition()) {
       RETURN_IF_ERROR(WithPosition(context_.view->FindType(schema_, name_), position_));
     }
     return Positioned(chosen.error(), position_);
@@ -154,18 +179,21 @@ SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   return true;
 }
 
-// A stored text has a place for the operator's marker only where it has the operator's name.
 SqlStatus UserOperator::NoteUse(const ExprList& operands) const {
-  const bool is_unnamed = context_.names != nullptr
-                              ? written_ == nullptr
-                              : context_.mode.prints() && operands[0]->kind == ExprKind::kCaseTest;
-  if (is_unnamed) {
+  const bool is_defined = context_.resolutions != nullptr;
+  // A definition could not be printed with it.
+  if ((is_defined || context_.mode.prints()) && operands[0]->kind == ExprKind::kCaseTest) {
     return Unsupported("in a stored definition, syntax that implies a user-defined operator is",
                        position_)
         .WithHint("Write the operator " + std::string(name_) + " itself.");
   }
-  if (context_.names != nullptr)
-    context_.names->operators.push_back({written_, found_.all->id, found_.op->oid});
+  if (!is_defined) return {};
+  const Reference op{Reference::Kind::kRoutine, found_.all->id, found_.op->oid};
+  if (written_ != nullptr) {
+    context_.resolutions->Note(written_->resolved, {op});
+  } else {
+    context_.resolutions->NoteAnswer(KeyOfOperands(name_, UncollatedTypesOf(operands)), {op});
+  }
   return {};
 }
 

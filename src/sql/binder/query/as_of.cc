@@ -41,7 +41,7 @@ SqlResult<BoundQuery> BindAsOf(const ast::QueryBody& body, BindContext* context,
   if (body.kind != ast::QueryBodyKind::kSelect) return bind();
   const ast::Expr* const time = ast::As<ast::Select>(body).as_of.get();
   if (time == nullptr) return bind();
-  if (context->view == nullptr || context->mode.prints() || context->names != nullptr) {
+  if (context->view == nullptr || context->mode.prints() || context->resolutions != nullptr) {
     return errors::FeatureNotSupported("AS OF SYSTEM TIME is not supported in stored queries")
         .At(time->position);
   }

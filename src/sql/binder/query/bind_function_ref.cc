@@ -6,15 +6,17 @@
 #include "sql/binder/expr/bind_json.h"
 #include "sql/binder/expr/declared_types.h"
 #include "sql/binder/expr/domain.h"
+#include "sql/binder/expr/known_row.h"
 #include "sql/binder/expr/user_casts.h"
 #include "sql/binder/query/function_columns.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/result_name.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/field_layout.h"
+#include "sql/catalog/stored_query.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/types/values.h"
@@ -28,15 +30,11 @@ struct FromCall {
   std::vector<std::string> names;
   std::vector<DeclaredType> types;
   std::vector<DescriptorId> rows_of;  // relations whose rows they are; empty, or 0: of none
-  DescriptorId relation = 0;          // whose columns they are; 0: of none
-  DescriptorId sources_in = 0;        // the same, also for built-in functions
   bool named_by_alias = false;        // f() AS x has a column x
   bool plain_value = false;           // not a row of columns
   bool is_read_as_named = false;      // the query names the types, and no coercion makes the values
-  bool may_grow = false;              // its row type may get more columns
-  // The composite or row type whose fields they are; 0 if the call does not tell which.
-  std::optional<DescriptorId> row_type = {};
   DescriptorId unchecked_domain = 0;  // see RoutineResult
+  DescriptorId fields_of = 0;  // the relation or composite type whose fields they are; 0: none
 };
 
 // The row type that a query names, as the last argument of functions that ask for it.
@@ -110,12 +108,7 @@ class FromCalls {
     }
     Columns columns;
     for (const ast::ColumnDefinition& definition : definitions) {
-      ASSIGN_OR_RETURN(const Type type, BindType(definition.type, context_.view));
-      if (context_.names != nullptr && IsOwnType(type.id)) {
-        context_.names->types.push_back(
-            {&definition.type, static_cast<DescriptorId>(EnumOf(type.id)),
-             IsTrueArray(type.id) && definition.type.array_bounds.empty()});
-      }
+      ASSIGN_OR_RETURN(const Type type, LookUpType(context_, definition.type));
       columns.emplace_back(definition.name, DeclaredType{type});
     }
     const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;
@@ -172,7 +165,7 @@ class FromCalls {
                      binder_.PopulatedRows(name, row, std::move(document), position_));
     RETURN_IF_ERROR(CheckNoSetPending());
     AddRecords(std::move(rows), columns.empty() ? own : columns);
-    calls_.back().row_type = CompositeIdOf(DeclaredTypeIdOf(*row));
+    if (columns.empty()) calls_.back().fields_of = CompositeIdOf(DeclaredTypeIdOf(*row));
     return {};
   }
 
@@ -225,8 +218,7 @@ class FromCalls {
     Columns columns;
     for (const TypeField& field : type->fields) columns.emplace_back(field.name, field.declared());
     AddRecords(unnest.args[0], columns);
-    calls_.back().sources_in = RelationOfRowType(id);
-    calls_.back().row_type = id;
+    calls_.back().fields_of = id;
     return {};
   }
 
@@ -236,7 +228,6 @@ class FromCalls {
       out.names.push_back(name);
       out.types.push_back(type);
     }
-    out.may_grow = true;
     const auto width = static_cast<int64_t>(out.names.size());
     out.call = MakeFunction(
         RecordRowsFunction(), Type{TypeId::kRecord},
@@ -249,13 +240,8 @@ class FromCalls {
     const auto routine = std::ranges::find(all.routines, oid, &Routine::oid);
     if (routine == all.routines.end()) return;
     if (std::ranges::none_of(routine->parameters, IsOutput)) {
-      out->relation = routine->result.id == TypeId::kRecord
-                          ? routine->result_row_of
-                          : RelationOfRowType(static_cast<uint32_t>(routine->result.id));
-      out->sources_in = out->relation;
-      out->may_grow = out->relation != 0 || IsComposite(routine->result.id);
-      out->row_type =
-          out->relation != 0 ? RowTypeId(out->relation) : CompositeIdOf(routine->result.id);
+      out->fields_of = routine->result.id == TypeId::kRecord ? routine->result_row_of
+                                                             : CompositeIdOf(routine->result.id);
     }
     for (const Routine::Parameter& parameter : routine->parameters) {
       if (!IsOutput(parameter)) continue;
@@ -309,21 +295,7 @@ class FromCalls {
   std::vector<FromCall> calls_;
 };
 
-// For a function that returns the rows of a relation, so that a stored query follows its columns.
-// The first ones have aliases.
-Scope WithSources(const Scope& scope, const Relation& relation, size_t aliased) {
-  const std::vector<uint32_t> numbers = ColumnNumbersOf(relation);
-  Scope out;
-  out.AddTable(scope.tables()[0]);
-  for (size_t i = 0; i < scope.columns().size(); ++i) {
-    ScopeColumn column = scope.columns()[i];
-    if (i >= aliased && i < numbers.size()) column.source = {IdOf(relation), numbers[i], false};
-    out.Add(std::move(column));
-  }
-  return out;
-}
-
-// Returns the aliases by position. In a stored query, a column that a row type has gained since
+// Returns the aliases by position. In old text, a column that a row type has gained since
 // gets a name that the query does not use.
 SqlResult<ast::Names> AliasesOfCalls(const ast::Names& written,
                                      const std::vector<FromCall>& calls) {
@@ -351,23 +323,6 @@ SqlResult<ast::Names> AliasesOfCalls(const ast::Names& written,
   return aliases;
 }
 
-std::vector<NameLog::AliasedRow> AliasedRowsOf(const ast::Names& written,
-                                               const std::vector<FromCall>& calls) {
-  std::vector<NameLog::AliasedRow> rows;
-  auto next = written.begin();
-  for (const FromCall& call : calls) {
-    const ptrdiff_t left = std::find(next, written.end(), kEndOfRowAlias) - next;
-    const ptrdiff_t count = std::min(left, std::ssize(call.names));
-    if (call.row_type.has_value() && count > 0) {
-      rows.push_back({*call.row_type, call.names, static_cast<size_t>(next - written.begin()),
-                      static_cast<size_t>(count)});
-    }
-    next += count;
-    if (next != written.end() && *next == kEndOfRowAlias) ++next;
-  }
-  return rows;
-}
-
 // Coerces the polymorphic results among the plan's columns to the domains of their arguments.
 SqlStatus CheckPolymorphicResults(const std::vector<FromCall>& calls, BindContext* context,
                                   LogicalPtr* plan) {
@@ -390,29 +345,50 @@ SqlStatus CheckPolymorphicResults(const std::vector<FromCall>& calls, BindContex
   return {};
 }
 
-SqlStatus LogFunctionRef(const ast::FunctionRef& ref, const std::vector<FromCall>& calls,
-                         ast::Names names, const ast::Names& aliases, BindContext* context) {
-  std::copy_n(aliases.begin(), std::min(aliases.size(), names.size()), names.begin());
-  NameLog::Function logged{&ref, std::move(names)};
-  const bool is_positional = calls.size() > 1 || aliases.size() > calls[0].names.size();
-  const bool may_shift = is_positional && std::ranges::any_of(calls, &FromCall::may_grow);
-  for (const FromCall& call : calls) {
-    if (may_shift) logged.widths.push_back(call.names.size());
-    logged.has_fields |= call.may_grow && call.sources_in == 0;
-    if (call.sources_in == 0) continue;
-    // Dropping a column that has an alias would shift the later ones.
-    ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(call.sources_in));
-    for (const uint32_t number : ColumnNumbersOf(relation)) {
-      if (!is_positional && logged.sources.size() == aliases.size()) break;
-      logged.sources.push_back({call.sources_in, number, false});
+// Columns that a call takes over from an untyped row go by position, so all of that row must stay.
+void NoteRowArguments(const BindContext& context, const FromCall& call) {
+  if (call.fields_of != 0 || call.plain_value) return;
+  AnyNode(*call.call, [&context](const Expr& node) {
+    if (!IsWholeRowReference(node)) return false;
+    for (const ExprPtr& field : node.args) {
+      if (field->kind == ExprKind::kColumn) NoteColumnUse(context, field->index);
     }
+    return false;
+  });
+}
+
+// Returns the origin of each column of the item, as NameColumns takes them.
+SqlResult<std::vector<NamedOrigin>> OriginsOfCalls(const std::vector<FromCall>& calls,
+                                                   bool has_ordinality, CatalogView* view) {
+  using enum Reference::Kind;
+  std::vector<NamedOrigin> all;
+  uint32_t number = 0;
+  for (const FromCall& call : calls) {
+    std::vector<Reference> fields;
+    if (call.fields_of != 0) {
+      ASSIGN_OR_RETURN(const Relation owner, view->FindRelation(call.fields_of));
+      fields = OriginsOfColumns(owner);
+    }
+    for (uint32_t i = 0; i < call.names.size(); ++i)
+      all.push_back({i < fields.size() ? fields[i] : Reference{kPlace, i}, {kName, 0, number}});
+    ++number;
   }
-  logged.aliased = AliasedRowsOf(ref.alias.columns, calls);
-  context->names->functions.push_back(std::move(logged));
-  return {};
+  if (has_ordinality) all.push_back({{kPlace}, {kName, 0, number}});
+  return all;
 }
 
 }  // namespace
+
+// For a column whose values are rows of the relation.
+static SqlStatus KeepShapeOfRelation(BindContext* context, DescriptorId id, ColumnId column) {
+  ASSIGN_OR_RETURN(const Relation relation, context->view->FindRelation(id));
+  std::vector<RowField>& shape = context->row_shapes[column];
+  for (const RoutineField& field : FieldsOf(relation))
+    shape.push_back({field.name, field.declared()});
+  if (context->resolutions != nullptr)
+    context->resolutions->record_fields()[column] = OriginsOfColumns(relation);
+  return {};
+}
 
 SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
                                                   const Scope* lateral) {
@@ -431,7 +407,9 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
         members.AddMember(*member.call, name, ref.columns.empty() ? member.columns : ref.columns));
   }
   std::vector<FromCall> calls = members.Take();
-  ASSIGN_OR_RETURN(const ast::Names aliases, AliasesOfCalls(ref.alias.columns, calls));
+  ASSIGN_OR_RETURN(
+      const ast::Names aliases,
+      AliasesOfCalls(ref.resolved != nullptr ? ast::Names() : ref.alias.columns, calls));
   bool plain_value = calls.size() == 1 && calls[0].plain_value && !ref.ordinality;
   auto scan = std::make_unique<LogicalFunctionScan>();
   std::vector<std::string> names;
@@ -439,6 +417,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   std::vector<ColumnId> unchecked;
   for (FromCall& call : calls) {
     exprs.push_back(call.call);
+    if (context_.resolutions != nullptr) NoteRowArguments(context_, call);
     const bool by_alias = call.named_by_alias && calls.size() == 1 && !ref.alias.name.empty();
     if (by_alias) call.names[0] = ref.alias.name;
     for (size_t i = 0; i < call.names.size(); ++i) {
@@ -446,11 +425,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
           context_.columns.Add(ColumnOfType(call.names[i], call.types[i], table)));
       if (call.is_read_as_named) unchecked.push_back(scan->columns.back());
       if (i >= call.rows_of.size() || call.rows_of[i] == 0) continue;
-      ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(call.rows_of[i]));
-      std::vector<RowField>& shape = context_.row_shapes[scan->columns.back()];
-      for (const RoutineField& field : FieldsOf(relation)) {
-        shape.push_back({field.name, field.declared()});
-      }
+      RETURN_IF_ERROR(KeepShapeOfRelation(&context_, call.rows_of[i], scan->columns.back()));
     }
     scan->calls.push_back({std::move(call.call), static_cast<int>(call.names.size())});
     names.insert(names.end(), call.names.begin(), call.names.end());
@@ -461,8 +436,7 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
     scan->columns.push_back(
         context_.columns.Add({.name = "ordinality", .table = table, .type = Type{TypeId::kInt8}}));
   }
-  if (context_.names != nullptr)
-    RETURN_IF_ERROR(LogFunctionRef(ref, calls, names, aliases, &context_));
+
   scan->alias = table;
   BoundQuery rows{std::move(scan), std::move(names)};
   RETURN_IF_ERROR(CheckFieldsOfColumns(&context_, unchecked, &rows.plan));
@@ -477,10 +451,10 @@ SqlResult<BoundFrom> QueryBinder::BindFunctionRef(const ast::FunctionRef& ref,
   RETURN_IF_ERROR(AttachBefore(&pending, &rows.plan, exprs));
   ASSIGN_OR_RETURN(BoundFrom out, Derived(std::move(rows), table, aliases, ref.position));
   if (plain_value) out.scope.SetPlainValue();
-  if (context_.names != nullptr && calls.size() == 1 && calls[0].relation != 0) {
-    ASSIGN_OR_RETURN(const Relation relation, context_.view->FindRelation(calls[0].relation));
-    out.scope = WithSources(out.scope, relation, aliases.size());
-  }
+  if (!KeepsColumnNames(context_, ref.resolved)) return out;
+  ASSIGN_OR_RETURN(auto origins, OriginsOfCalls(calls, ref.ordinality, context_.view));
+  RETURN_IF_ERROR(
+      NameColumns(context_, ref.resolved, std::move(origins), aliases.size(), &out.scope));
   return out;
 }
 

@@ -30,7 +30,7 @@ SqlResult<bool> ExpandRowColumn(BindContext* context, const ExprBinder& binder, 
   if (!IsRowType(context->columns.Get(row).type.id)) return false;
   KeepRowShape(context, call, row);
   if (!IsComposite(call.type.id) && !context->row_shapes.contains(row)) return false;
-  if (context->names != nullptr) {
+  if (context->resolutions != nullptr) {
     return Unsupported("in FROM of a stored query, a row that is a single result is", call.position)
         .WithHint("Declare the function with RETURNS and the type of the row.");
   }

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/scoped_value.h"
+#include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
+#include "sql/binder/routine/variables.h"
 #include "sql/binder/scope.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
@@ -11,28 +14,45 @@
 namespace steno::sql {
 namespace {
 
+// Makes $1 and $2 the values of the mark.
+class CycleMarks final : public VariableNames {
+ public:
+  explicit CycleMarks(const ExprList* marks) : marks_(*marks) {}
+  SqlResult<ExprPtr> Find(const ast::Names& /*names*/) override { return ExprPtr(); }
+  SqlResult<ExprPtr> FindParameter(int number) override {
+    return marks_[static_cast<size_t>(number - 1)];
+  }
+
+ private:
+  const ExprList& marks_;
+};
+
+SqlResult<ExprList> BindCycleMarks(BindContext* context, const ast::CycleClause& cycle) {
+  ExprList marks = {MakeBool(true), MakeBool(false)};
+  if (cycle.value == nullptr) return marks;
+  Pending pending;
+  ExprBinder binder(context, nullptr, nullptr, &pending, {.construct = "CYCLE"});
+  ASSIGN_OR_RETURN(marks[0], binder.Bind(*cycle.value));
+  ASSIGN_OR_RETURN(marks[1], binder.Bind(*cycle.otherwise));
+  RETURN_IF_ERROR(UnifyTypes(*context, &marks, "CYCLE"));
+  return marks;
+}
+
 // An expression that is written here: errors point to the clause that asks for it.
 // Its functions and operators need their schema, because it may be part of another role's view.
 SqlResult<ExprPtr> BindText(BindContext* context, const Scope& scope, const std::string& text,
-                            int position) {
+                            const ExprList& marks, int position) {
   ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseExpression(text, TextOrigin::kInternal));
   Pending pending;
   ExprBinder binder(context, &scope, nullptr, &pending, {.construct = "WITH RECURSIVE"});
   const Unnoted unnoted(context);
+  CycleMarks names(&marks);
+  const ScopedValue<VariableNames*> with_marks(&context->variables, &names);
   SqlResult<ExprPtr> bound = binder.BindTyped(*parsed);
   if (bound.has_value()) return bound;
   SqlError error = std::move(bound).error();
   error.position = position;
   return error;
-}
-
-// BindText takes its text for a statement's, in which a user's type can hide a built-in one.
-std::string TextOfCycleMark(const ast::Expr& value) {
-  if (!value.is_stored || value.kind != ast::ExprKind::kTypeCast) return ToSql(value);
-  const auto& cast = ast::As<ast::TypeCast>(value);
-  const bool is_bare =
-      cast.type.names.size() == 1 && FindBuiltInType("", cast.type.names[0]) != TypeId::kInvalid;
-  return is_bare ? "(" + ToSql(*cast.operand) + ")::pg_catalog." + ToSql(cast.type) : ToSql(value);
 }
 
 Scope ScopeOver(const std::vector<std::string>& names, const std::vector<ColumnId>& ids) {
@@ -63,20 +83,11 @@ class WayBinder {
     ASSIGN_OR_RETURN(const std::string fields, FieldsOf(cycle.columns, "cycle", cycle.position));
     RETURN_IF_ERROR(CheckNew(cycle.mark, "cycle mark", cycle.position));
     RETURN_IF_ERROR(CheckNew(cycle.path, "cycle path", cycle.position));
-    // BindText notes nothing, but a view must store and print what these values name.
-    if ((context_.log != nullptr || context_.names != nullptr) && cycle.value != nullptr) {
-      Pending pending;
-      ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "CYCLE"});
-      RETURN_IF_ERROR(binder.Bind(*cycle.value));
-      RETURN_IF_ERROR(binder.Bind(*cycle.otherwise));
-    }
-    const std::string value = cycle.value == nullptr ? "true" : TextOfCycleMark(*cycle.value);
-    const std::string otherwise =
-        cycle.otherwise == nullptr ? "false" : TextOfCycleMark(*cycle.otherwise);
+    ASSIGN_OR_RETURN(marks_, BindCycleMarks(&context_, cycle));
     const std::string path = QuoteIdentifier(cycle.path);
-    RETURN_IF_ERROR(Add(cycle.mark, "CASE WHEN false THEN " + value + " ELSE " + otherwise + " END",
+    RETURN_IF_ERROR(Add(cycle.mark, "CASE WHEN false THEN $1 ELSE $2 END",
                         "CASE WHEN ROW(" + fields + ") OPERATOR(pg_catalog.=) ANY (" + path +
-                            ") THEN " + value + " ELSE " + otherwise + " END",
+                            ") THEN $1 ELSE $2 END",
                         cycle.position));
     return Add(cycle.path, "ARRAY[ROW(" + fields + ")]",
                "pg_catalog.array_append(" + path + ", ROW(" + fields + "))", cycle.position);
@@ -107,14 +118,15 @@ class WayBinder {
   }
 
   SqlStatus Add(const std::string& name, const std::string& first, std::string next, int position) {
-    ASSIGN_OR_RETURN(ExprPtr bound, BindText(&context_, scope_, first, position));
-    way_.push_back({name, std::move(bound), std::move(next)});
+    ASSIGN_OR_RETURN(ExprPtr bound, BindText(&context_, scope_, first, marks_, position));
+    way_.push_back({name, std::move(bound), std::move(next), marks_});
     return {};
   }
 
   BindContext& context_;
   const std::vector<std::string>& names_;
   const Scope scope_;
+  ExprList marks_;
   std::vector<WayColumn> way_;
 };
 
@@ -221,11 +233,11 @@ SqlStatus AddWayColumns(BindContext* context, const ast::CommonTableExpr& member
   }
   if (member.cycle.has_value()) {
     const ast::CycleClause& cycle = *member.cycle;
-    const std::string value = cycle.value == nullptr ? "true" : TextOfCycleMark(*cycle.value);
+    ASSIGN_OR_RETURN(const ExprList marks, BindCycleMarks(context, cycle));
     auto filter = std::make_unique<LogicalFilter>();
     ASSIGN_OR_RETURN(
         filter->predicate,
-        BindText(context, scope, QuoteIdentifier(cycle.mark) + " OPERATOR(pg_catalog.<>) " + value,
+        BindText(context, scope, QuoteIdentifier(cycle.mark) + " OPERATOR(pg_catalog.<>) $1", marks,
                  cycle.position));
     filter->columns = (*second)->columns;
     filter->inputs.push_back(std::move(*second));
@@ -233,7 +245,7 @@ SqlStatus AddWayColumns(BindContext* context, const ast::CommonTableExpr& member
   }
   ExprList values;
   for (const WayColumn& one : way) {
-    ASSIGN_OR_RETURN(values.emplace_back(), BindText(context, scope, one.next, 0));
+    ASSIGN_OR_RETURN(values.emplace_back(), BindText(context, scope, one.next, one.marks, 0));
   }
   Extend(context, ids, way, std::move(values), second);
   ExprList begin;

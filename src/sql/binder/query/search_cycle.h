@@ -15,6 +15,7 @@ struct WayColumn {
   std::string name;
   ExprPtr first;     // over the columns of the first term
   std::string next;  // SQL over those of the second one and the way columns of the row before
+  ExprList marks;    // the values of $1 and $2 in that
 };
 
 // `names`: of the columns of `first`, the plan of the first term. 42601 for columns that are not

@@ -19,10 +19,10 @@
 #include "sql/binder/routine/routine_access.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/binder/stored/open.h"
 #include "sql/binder/stored/query_log.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/binder/upgrade/stored_names.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
@@ -45,6 +45,23 @@
 
 namespace steno::sql {
 namespace {
+
+// A stored tree has the objects of users by their ids, so any other call is of a built-in one.
+ast::Names NameOfStoredCall(const ast::FunctionCall& e) {
+  const Reference* own = e.resolved->Find(Reference::Kind::kRoutine);
+  if (own == nullptr) own = e.resolved->Find(Reference::Kind::kType);
+  if (own != nullptr)
+    return {std::string(kByIdSchema), std::to_string(own->id) + "." + std::to_string(own->part)};
+  if (e.name[0] == "information_schema") return e.name;
+  return {std::string(kBuiltInSchema), e.name.back()};
+}
+
+void NoteRoutine(const BindContext& context, const ast::FunctionCall* written,
+                 const CallCandidate& found) {
+  if (written == nullptr || found.all->id < kFirstUserId) return;
+  NoteResolved(context, written->resolved,
+               {Reference::Kind::kRoutine, found.all->id, found.routine->oid});
+}
 
 bool IsGranted(const RoutineCallText& call) {
   return call.name.size() == 2 && call.name[0] == kByIdSchema &&
@@ -92,13 +109,15 @@ RoutineCallText TextOfCall(const ast::FunctionCall& e) {
                        .position = e.position,
                        .written = &e,
                        .is_stored = e.is_stored};
+  if (e.resolved != nullptr) call.name = NameOfStoredCall(e);
   for (const ast::FunctionCall::Argument& arg : e.args) call.argument_names.push_back(arg.name);
   return call;
 }
 
 // The value of a parameter that a call leaves out.
 SqlResult<ExprPtr> ExprBinder::BindDefaultArgument(const StoredSql& text, Type type) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(text));
+  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, OpenExpression(text));
+  const TreeScope tree(&context_, parsed->resolved);
   Pending pending;
   ExprBinder binder(&context_, nullptr, nullptr, &pending, {.construct = "DEFAULT expression"});
   const Unnoted unnoted(&context_);
@@ -166,7 +185,7 @@ SqlResult<ExprPtr> CoerceToParameter(BindContext& context, ExprPtr arg,
 // may rely on release 0.5, in which it saw one that was written.
 SqlResult<ExprPtr> AsSeenByStandardBody(const BindContext& context, ExprPtr arg) {
   const bool may_be_old = context.mode.in_stored_text && !CurrentTextRules().sorts_by_language();
-  const bool runs = !may_be_old && !context.mode.prints() && context.names == nullptr;
+  const bool runs = !may_be_old && !context.mode.prints();
   if (runs && CollationOf(arg->type.id) == kCCollation) {
     ASSIGN_OR_RETURN(const bool follows_old, FollowsOldNames(context.view));
     // An explicit collation would show through the argument.
@@ -233,8 +252,7 @@ SqlResult<ExprList> PlaceArguments(BindContext& context, const ExprList& args,
 SqlResult<ExprPtr> CheckedPolymorphicResult(BindContext& context, const CallCandidate& found,
                                             const ExprList& args, bool in_from, ExprPtr result) {
   const Routine& routine = *found.routine;
-  const bool checks =
-      !context.mode.prints() && !context.mode.in_stored_text && context.names == nullptr;
+  const bool checks = !context.mode.prints() && !context.mode.in_stored_text;
   const DescriptorId domain = PolymorphicDomain(context, found.types, routine.result.id, args);
   if (!checks || domain == 0) return result;
   // FROM takes such columns from the bare call.
@@ -266,7 +284,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   const std::vector<TypeId>& types = chosen->arguments;
   // The arguments of an aggregate are bound by other rules, so this starts over.
   if (found.routine->aggregate.has_value() && call.written != nullptr && !call.procedure)
-    return BindAggregate(*call.written, call.name.back());
+    return BindAggregate(*call.written, call.written->name.back());
   RETURN_IF_ERROR(CheckKind(call, *found.routine, args));
   if (!IsGranted(call))
     RETURN_IF_ERROR(
@@ -298,9 +316,7 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
     left_out->name = kLeftOut;
     values[i] = std::move(left_out);
   }
-  if (context_.names != nullptr && call.written != nullptr && found.all->id >= kFirstUserId) {
-    context_.names->routines.push_back({call.written, found.all->id, found.routine->oid});
-  }
+  NoteRoutine(context_, call.written, found);
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(values));
   const Type type{ResultBy(rules, concrete->result)};
   ASSIGN_OR_RETURN(ExprPtr result,
@@ -345,7 +361,7 @@ static SqlResult<ResolvedAggregate> BuiltInAggregate(const ast::FunctionCall& e,
                                                      const std::vector<TypeId>& types, int direct,
                                                      CatalogView* view) {
   const std::string& name = e.name.back();
-  bool is_there = e.name.size() == 1 || IsBuiltInSchema(e.name[0]);
+  bool is_there = e.resolved != nullptr || e.name.size() == 1 || IsBuiltInSchema(e.name[0]);
   // Dumps name the aggregates of extensions where PostgreSQL has them.
   if (!is_there && types.size() == 1 &&
       (IsVectorType(types[0]) || (types[0] == kCitextType && HasCitextOverload(name)))) {
@@ -397,9 +413,7 @@ SqlResult<ResolvedAggregate> ExprBinder::ChooseAggregate(const ast::FunctionCall
                                                   RoutineFunction(false, false),
                                                   Type{with_result->result}, {}, e.position));
   (*fold)->args = std::move(values);
-  if (context_.names != nullptr) {
-    context_.names->routines.push_back({&e, found.all->id, found.routine->oid});
-  }
+  NoteRoutine(context_, &e, found);
   if (context_.log != nullptr) {
     context_.log->aggregates[&e] = RoutineMarker({found.all->id, found.routine->oid}, name);
   }

@@ -4,7 +4,7 @@
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/query_binder.h"
 #include "sql/binder/routine/variables.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/expr/routine_calls.h"
 
 namespace steno::sql {
@@ -30,12 +30,28 @@ ExprPtr AtPosition(const ExprPtr& value, int position, const Pending* pending) {
 
 }  // namespace
 
-SqlResult<ExprPtr> ExprBinder::FindVariable(const ast::Names& names, int position) {
-  if (context_.variables == nullptr || names.empty()) return ExprPtr();
-  ASSIGN_OR_RETURN(const ExprPtr found, context_.variables->Find(names));
-  if (found == nullptr) return ExprPtr();
-  UseParameters(*found, &context_);
-  return AtPosition(found, position, pending_);
+SqlResult<ExprPtr> ExprBinder::FindVariable(const ast::ColumnRef& e) {
+  using enum Reference::Kind;
+  if (context_.variables == nullptr || e.names.empty()) return ExprPtr();
+  VariableNames::Place place;
+  if (e.resolved != nullptr) {
+    const Reference* const stored = e.resolved->Find(kParameter);
+    if (stored == nullptr) return ExprPtr();
+    place = {static_cast<int>(stored->id), stored->part != 0};
+  } else {
+    ASSIGN_OR_RETURN(const ExprPtr found, context_.variables->Find(e.names));
+    if (found == nullptr) return ExprPtr();
+    if (context_.resolutions == nullptr) {
+      UseParameters(*found, &context_);
+      return AtPosition(found, e.position, pending_);
+    }
+    place = context_.variables->PlaceOf(e.names);
+    NoteResolved(context_, e.resolved,
+                 {kParameter, static_cast<uint32_t>(place.number), place.has_field ? 1U : 0U});
+  }
+  ASSIGN_OR_RETURN(ExprPtr value, FindArgument(place.number, e.position));
+  if (value == nullptr || !place.has_field) return value;
+  return SelectField(value, e.names.back(), e.resolved, e.position);
 }
 
 SqlResult<ExprPtr> ExprBinder::FindArgument(int number, int position) {
@@ -51,14 +67,7 @@ SqlResult<bool> ExprBinder::HidesParameter(const ast::ColumnRef& e, const SqlErr
   if (e.is_stored || context_.variables->conflict() != VariableNames::Conflict::kColumn)
     return false;
   if (not_a_column.sqlstate == sqlstate::kAmbiguousColumn) return true;
-  if (e.names.size() != 1 || FindTable(e.names[0]) == nullptr) return false;
-  if (context_.names == nullptr) return true;
-  // Stored text would mean the parameter.
-  ASSIGN_OR_RETURN(const ExprPtr parameter, context_.variables->Find(e.names));
-  if (parameter == nullptr) return true;
-  return Unsupported("in a standard function body, a row with the name of a parameter is",
-                     e.position)
-      .WithHint("Rename the parameter.");
+  return e.names.size() == 1 && FindTable(e.names[0]) != nullptr;
 }
 
 // `column`: what the name stands for without variables.
@@ -66,10 +75,7 @@ SqlResult<ExprPtr> ExprBinder::ChooseVariable(const ast::ColumnRef& e, bool is_c
   using Conflict = VariableNames::Conflict;
   const Conflict conflict = context_.variables->conflict();
   if (is_column && conflict == Conflict::kColumn) return ExprPtr();
-  SqlResult<ExprPtr> variable = FindVariable(e.names, e.position);
-  if (context_.names != nullptr && variable.has_value() && *variable != nullptr) {
-    context_.names->variables.push_back(&e);
-  }
+  SqlResult<ExprPtr> variable = FindVariable(e);
   if (!is_column || conflict == Conflict::kVariable) return variable;
   if (!variable.has_value() || *variable == nullptr) return ExprPtr();
   return errors::AmbiguousColumn(e.names.back())
@@ -79,9 +85,10 @@ SqlResult<ExprPtr> ExprBinder::ChooseVariable(const ast::ColumnRef& e, bool is_c
 
 SqlResult<std::vector<ExprBinder::NamedField>> ExprBinder::BindRecordFields(
     const ast::ColumnRef& e) {
-  ASSIGN_OR_RETURN(const ExprPtr record, FindVariable(e.names, e.position));
+  const bool is_own_row = FindResolved(e.resolved, Reference::Kind::kOwnRow) != nullptr;
+  ASSIGN_OR_RETURN(const ExprPtr record, is_own_row ? BindOwnRow(e) : FindVariable(e));
   if (record == nullptr) return std::vector<NamedField>();
-  return FieldsOf(record, e.position);
+  return SelectFields(record, e.resolved, e.position);
 }
 
 // Null: there are no rows of that name.

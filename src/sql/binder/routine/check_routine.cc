@@ -12,16 +12,12 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/define_view.h"
-#include "sql/binder/stored/name_log.h"
-#include "sql/binder/stored/whole_rows.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/define_expression.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/catalog/temporary.h"
 #include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
-#include "sql/parser/tree_walk.h"
 #include "sql/types/coercion.h"
 #include "sql/types/values.h"
 
@@ -46,7 +42,6 @@ class ParameterNames final : public VariableNames {
     const auto& fields = rows_[static_cast<size_t>(found - parameters_.begin())];
     const auto field = std::ranges::find(fields, names[at + 1], &RoutineField::name);
     if (field == fields.end() || names.size() > at + 2) return ExprPtr();
-    if (search_ != nullptr) RETURN_IF_ERROR(search_->Note(*value, names[at + 1], nullptr));
     return value->args[static_cast<size_t>(field - fields.begin())];
   }
   SqlResult<ExprPtr> FindParameter(int number) override {
@@ -55,18 +50,10 @@ class ParameterNames final : public VariableNames {
   }
   Conflict conflict() const override { return Conflict::kColumn; }
 
-  void set_search(FieldSearch* search) { search_ = search; }
-
-  // Puts a marker in place of the parameter's name, which a column could get later. REQUIRES: Find
-  // has found `names`.
-  void Mark(ast::Names* names) const {
-    const size_t at = PlaceIn(*names);
-    const auto found = std::ranges::find(parameters_, (*names)[at], &RoutineField::name);
-    // A member of WITH may have been bound several times.
-    if (found == parameters_.end()) return;
-    const auto number = static_cast<DescriptorId>(found - parameters_.begin() + 1);
-    (*names)[at] = ToMarker({Reference::Kind::kParameter, number});
-    if (at > 0) names->erase(names->begin());
+  Place PlaceOf(const ast::Names& names) const override {
+    const size_t at = PlaceIn(names);
+    const auto found = std::ranges::find(parameters_, names[at], &RoutineField::name);
+    return {static_cast<int>(found - parameters_.begin()) + 1, names.size() > at + 1};
   }
 
  private:
@@ -100,7 +87,6 @@ class ParameterNames final : public VariableNames {
   const std::string function_;
   const std::vector<RoutineField> parameters_;
   const std::vector<std::vector<RoutineField>> rows_;
-  FieldSearch* search_ = nullptr;
 };
 
 SqlError Mismatch(const Routine& routine, std::string detail) {
@@ -154,9 +140,8 @@ SqlResult<std::vector<RoutineField>> FieldsOfParameter(const Routine::Parameter&
   return FieldsOf(relation);
 }
 
-// The statements of a function, and the options to bind them with.
+// How to bind the statements of a function.
 struct SqlBody {
-  std::vector<ParsedStatement> statements;
   std::unique_ptr<ParameterNames> names;
   BindOptions options;
   bool is_polymorphic = false;  // then only a call can bind it
@@ -180,8 +165,6 @@ SqlResult<SqlBody> ReadSqlBody(const Routine& routine, std::string_view name,
     for (const RoutineField& field : rows.back())
       body.options.parameter_types.push_back(field.type.id);
   }
-  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, view));
-  ASSIGN_OR_RETURN(body.statements, Parse(text, OriginOf(routine)));
   body.names =
       std::make_unique<ParameterNames>(std::string(name), std::move(parameters), std::move(rows));
   body.options.settings = &settings;
@@ -198,157 +181,88 @@ bool IsBindable(const ast::Statement& statement) {
          statement.kind == Kind::kMerge;
 }
 
-// The binder takes a target's alias that repeats its name for none.
-struct RepeatedAliasRemover : TreeWalk<RepeatedAliasRemover> {
-  template <typename T>
-  bool Enter(const T& node) {
-    if constexpr (requires { node.alias == node.table.name; }) {
-      if (node.alias == node.table.name) const_cast<T&>(node).alias.clear();
-    }
-    return true;
-  }
-};
-
-std::string TextOfBody(const Routine& routine, const SqlBody& body) {
-  if (IsReturnBody(routine)) {
-    const ast::Query& query = *ast::As<ast::SelectStatement>(*body.statements[0].statement).query;
-    return "RETURN " + ToSql(*ast::As<ast::Select>(*query.body).items[0].expr);
-  }
-  std::string text = "BEGIN ATOMIC\n";
-  for (const ParsedStatement& one : body.statements) text += " " + ToSql(*one.statement) + ";\n";
-  return text + "END";
-}
-
-// Returns the body unchanged if it names no object, and nullopt if it names a temporary one, whose
-// id other sessions reuse. `search` may be null; otherwise its field gets the new name.
-SqlResult<std::optional<StoredSql>> WithMarkers(const Routine& routine, SqlBody body,
-                                                FieldSearch* search, CatalogView* view) {
-  bool is_rewritten = false;
-  for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement)) continue;
-    RepeatedAliasRemover().Look(*one.statement);
-    NameLog log;
-    BindOptions options = body.options;
-    options.names = &log;
-    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
-    if (search != nullptr) search->Rename(one.statement.get());
-    for (const ast::ColumnRef* const variable : log.variables) {
-      body.names->Mark(&const_cast<ast::ColumnRef*>(variable)->names);
-    }
-    RETURN_IF_ERROR(PutMarkers(log));
-    QualifyBuiltIns(one.statement.get());
-    const bool is_qualified = QualifyAmbiguousTypes(one.statement.get());
-    is_rewritten = is_rewritten || is_qualified || !log.values.empty() || !log.casts.empty();
-  }
-  StoredSql marked = StoredSql::Body(absl::StrReplaceAll(
-      WithoutMarkerQuotes(TextOfBody(routine, body)),
-      {{QuoteIdentifier(kBuiltInSchema), ToMarker({Reference::Kind::kBuiltIn})}}));
-  const std::vector<Reference> names = marked.References();
-  if (std::ranges::any_of(names, IsTemporary, &Reference::id)) return std::optional<StoredSql>();
-  if (names.empty() && !is_rewritten && search == nullptr) return std::optional(routine.body);
-  return std::optional(std::move(marked));
-}
-
-// Whether the body has markers in place of its names.
-bool HasMarkedNames(const StoredSql& body) {
-  return std::ranges::any_of(body.References(), [](const Reference& one) {
-    using enum Reference::Kind;
-    return one.kind != kOid && one.kind != kLabel && one.kind != kLateBound;
-  });
-}
-
-SqlResult<SqlBody> ReadToSearch(const Routine& routine, std::string_view name, FieldSearch* search,
-                                const FormatSettings& settings, CatalogView* view) {
-  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
-  body.names->set_search(search);
-  body.options.field_search = search;
-  if (IsLateBound(routine)) return body;
-  for (const ParsedStatement& one : body.statements) MarkStored(one.statement.get());
-  return body;
-}
-
-// The other names of a body that is stored as it was written stay names.
-SqlResult<StoredSql> RenameInWrittenBody(const Routine& routine, std::string_view name,
-                                         const FieldRename& rename, const FormatSettings& settings,
-                                         CatalogView* view) {
-  FieldSearch search{&rename};
-  ASSIGN_OR_RETURN(const SqlBody body, ReadToSearch(routine, name, &search, settings, view));
-  bool changed = false;
-  for (const ParsedStatement& one : body.statements) {
-    if (body.is_polymorphic || !IsBindable(*one.statement)) continue;
-    const SqlResult<LogicalStatement> bound = BindStatement(*one.statement, body.options, view);
-    // Its names may need another search path. The uses that were found before an error still count.
-    if (!bound.has_value() && IsNeedsLoading(bound.error())) return bound.error();
-    changed = search.Rename(one.statement.get()) || changed;
-  }
-  if (!changed) return routine.body;
-  const StoredSql renamed = StoredSql::Body(TextOfBody(routine, body));
-  return IsLateBound(routine) ? AsLateBound(renamed) : renamed;
+// A call would read the literals in a resulting ROW(..) by the labels and settings of its time.
+SqlStatus CastResultRow(const Routine& routine, OpenedBody* body, CatalogView* view) {
+  const TypeId result = routine.result.id;
+  if (body->statements.empty() || !IsComposite(result)) return {};
+  ast::Statement& last = *body->statements.back().statement;
+  if (last.kind != ast::StatementKind::kSelect) return {};
+  ast::QueryBody& query = *ast::As<ast::SelectStatement>(last).query->body;
+  if (query.kind != ast::QueryBodyKind::kSelect) return {};
+  std::vector<ast::SelectItem>& items = ast::As<ast::Select>(query).items;
+  if (items.size() != 1 || items[0].expr->kind != ast::ExprKind::kRow) return {};
+  const auto id = static_cast<DescriptorId>(EnumOf(result));
+  ASSIGN_OR_RETURN(const TypePtr type, view->FindType(id));
+  // The row could be the value of the only field.
+  if (type == nullptr || (type->fields.size() == 1 && IsRowType(type->fields[0].type.id)))
+    return {};
+  auto cast = std::make_unique<ast::TypeCast>();
+  cast->position = items[0].expr->position;
+  cast->type.names = {std::string(kByIdSchema), std::to_string(id)};
+  cast->operand = std::move(items[0].expr);
+  items[0].expr = std::move(cast);
+  return {};
 }
 
 }  // namespace
 
-SqlResult<std::optional<StoredSql>> BindStandardBody(const Routine& routine, std::string_view name,
-                                                     const FormatSettings& settings,
-                                                     CatalogView* view) {
-  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, settings, view));
-  if (body.is_polymorphic) return std::optional<StoredSql>();
+SqlResult<std::vector<LogicalStatement>> BindBodyForTree(const Routine& routine,
+                                                         std::string_view name,
+                                                         const OpenedBody& body,
+                                                         const FormatSettings& settings,
+                                                         CatalogView* view, ResolutionLog* log) {
+  ASSIGN_OR_RETURN(SqlBody how, ReadSqlBody(routine, name, settings, view));
+  if (how.is_polymorphic) {
+    return errors::Make("42P13",
+                        "a function with a standard body cannot have polymorphic parameters");
+  }
+  how.options.resolutions = log;
+  how.options.may_inline = false;
+  std::vector<LogicalStatement> plans;
+  for (const ParsedStatement& one : body.statements) {
+    if (!IsBindable(*one.statement))
+      return errors::FeatureNotSupported(
+          "a standard body can have only queries and changes of rows");
+    ASSIGN_OR_RETURN(plans.emplace_back(), BindStatement(*one.statement, how.options, view));
+  }
+  return plans;
+}
+
+TreeRoots RootsOfBody(const OpenedBody& body) {
+  TreeRoots roots{.is_return = body.is_return};
+  for (const ParsedStatement& one : body.statements)
+    roots.statements.push_back(one.statement.get());
+  return roots;
+}
+
+SqlResult<StoredSql> DefineStandardBody(const Routine& routine, bool is_return,
+                                        std::string_view name, const FormatSettings& settings,
+                                        CatalogView* view) {
+  ASSIGN_OR_RETURN(OpenedBody body, OpenBody(routine, view));
+  body.is_return = is_return;
+  RETURN_IF_ERROR(CastResultRow(routine, &body, view));
   // An escape in a name can spell a marker that the source does not show.
   for (const ParsedStatement& one : body.statements)
     RETURN_IF_ERROR(CheckNoMarker(ToSql(*one.statement)));
-  ASSIGN_OR_RETURN(auto marked, WithMarkers(routine, std::move(body), nullptr, view));
-  if (!marked.has_value() || *marked == routine.body) return marked;
+  ResolutionLog log;
+  RETURN_IF_ERROR(BindBodyForTree(routine, name, body, settings, view, &log));
+  RETURN_IF_ERROR(CheckMayStoreTrees(view, "a function with a standard body"));
   Routine stored = routine;
-  stored.body = *marked;
+  ASSIGN_OR_RETURN(stored.body, log.Encode(StoredSql::Form::kBody, RootsOfBody(body)));
+  // A function that cannot be called must not be created.
   RETURN_IF_ERROR(CheckSqlBody(stored, name, settings, view));
-  return marked;
-}
-
-SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
-                                  const FieldRename& rename, const FormatSettings& settings,
-                                  CatalogView* view) {
-  if (!HasMarkedNames(routine.body))
-    return RenameInWrittenBody(routine, name, rename, settings, view);
-  if (!rename.MayAffect(routine.body)) return routine.body;
-  Routine plain = routine;
-  plain.body = WithoutOwnAliases(routine.body);
-  FieldSearch search{&rename};
-  ASSIGN_OR_RETURN(SqlBody body, ReadToSearch(plain, name, &search, settings, view));
-  bool changed = false;
-  for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement)) continue;
-    NameLog log;
-    BindOptions options = body.options;
-    options.names = &log;
-    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
-    changed = KeepColumnNames(log, rename) || search.IsIn(*one.statement) || changed;
-  }
-  if (!changed) return routine.body;
-  ASSIGN_OR_RETURN(const auto marked, WithMarkers(routine, std::move(body), &search, view));
-  return marked.value_or(routine.body);
-}
-
-SqlResult<bool> ShiftsAliasOfBody(const Routine& routine, std::string_view name,
-                                  const DroppedField& field, CatalogView* view) {
-  ASSIGN_OR_RETURN(SqlBody body, ReadSqlBody(routine, name, FormatSettings::Default(), view));
-  NameLog log;
-  body.options.names = &log;
-  for (const ParsedStatement& one : body.statements) {
-    if (!IsBindable(*one.statement)) continue;
-    if (!IsLateBound(routine)) MarkStored(one.statement.get());
-    RETURN_IF_ERROR(BindStatement(*one.statement, body.options, view));
-  }
-  return ShiftsUsedAlias(log, field, view);
+  return std::move(stored.body);
 }
 
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view) {
   ASSIGN_OR_RETURN(const SqlBody body, ReadSqlBody(routine, name, settings, view));
+  ASSIGN_OR_RETURN(const OpenedBody opened, OpenBody(routine, view));
   if (body.is_polymorphic) return {};
   const bool is_void = routine.result.id == TypeId::kVoid;
   std::vector<OutputColumn> output;
   bool gives = false;
-  for (const ParsedStatement& one : body.statements) {
+  for (const ParsedStatement& one : opened.statements) {
     if (one.statement->kind == ast::StatementKind::kTransaction) {
       return errors::Make("42P13", "transaction statements are not allowed in a SQL function");
     }
@@ -367,28 +281,6 @@ SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
 
 namespace {
 
-struct RelationColumn {
-  uint32_t id = 0;
-  std::string name;
-  Type type;
-};
-
-std::vector<RelationColumn> RelationColumns(const Relation& relation) {
-  std::vector<RelationColumn> out;
-  if (const TablePtr table = AsTable(relation)) {
-    for (const ColumnDescriptor& column : table->columns) {
-      if (column.hidden || column.state != ElementState::kPublic) continue;
-      out.push_back({column.id, column.name, column.type});
-    }
-    return out;
-  }
-  uint32_t number = 0;
-  for (const ViewDescriptor::Column& column : AsView(relation)->columns) {
-    out.push_back({++number, column.name, column.type});
-  }
-  return out;
-}
-
 SqlError CannotReference(std::string_view event, std::string_view row, int position) {
   return errors::Make("42P17", std::string(event) + " trigger's WHEN condition cannot reference " +
                                    std::string(row) + " values")
@@ -400,35 +292,14 @@ SqlError CannotReference(std::string_view event, std::string_view row, int posit
 SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
                                           const TriggerDescriptor& trigger,
                                           const FormatSettings& settings, CatalogView* view) {
-  BindContext context(view);
-  context.settings = &settings;
-  context.mode.purpose = TextMode::Purpose::kDefine;
-  context.parameters.allowed = false;
-  const std::vector<RelationColumn> columns = RelationColumns(relation);
-  Scope scope;
-  std::map<ColumnId, std::string> texts;
-  std::set<ColumnId> old_ids;
-  const std::vector<RoutineField> fields = FieldsOf(relation);
-  for (const char* row : {"old", "new"}) {
-    scope.AddTable({.alias = row});
-    for (const RelationColumn& column : columns) {
-      const auto field = std::ranges::find(fields, column.name, &RoutineField::name);
-      const DeclaredType type =
-          field == fields.end() ? DeclaredType{column.type} : field->declared();
-      const ColumnId id = context.columns.Add(ColumnOfType(column.name, type, row));
-      texts[id] =
-          std::string(row) + "." + ToMarker({Reference::Kind::kColumn, IdOf(relation), column.id});
-      if (std::string_view(row) == "old") old_ids.insert(id);
-      scope.Add({.name = column.name, .table = row, .id = id, .bare = false});
-    }
-  }
-  Pending pending;
-  ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = "trigger WHEN conditions"});
-  ASSIGN_OR_RETURN(ExprPtr bound, binder.BindBool(when, "WHEN"));
+  ExpressionDefiner definer({DefinitionPlace::Kind::kOldAndNew, relation}, settings, view);
+  ASSIGN_OR_RETURN(ExprPtr bound, definer.Bind(when, "trigger WHEN conditions"));
+  ASSIGN_OR_RETURN(bound, CoerceToBool(definer.context(), std::move(bound), "WHEN"));
   std::set<int> used;
   CollectColumns(*bound, &used);
   for (const int id : used) {
-    const bool old = old_ids.contains(id);
+    const bool old =
+        std::ranges::find(definer.scope().columns(), id, &ScopeColumn::id)->table == "old";
     int position = when.position;
     AnyNode(*bound, [&](const Expr& node) {
       const bool it = node.kind == ExprKind::kColumn && node.index == id;
@@ -444,14 +315,8 @@ SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation&
     if (old && trigger.inserts) return CannotReference("INSERT", "OLD", position);
     if (!old && trigger.deletes) return CannotReference("DELETE", "NEW", position);
   }
-  const ExprPtr marked = Rewrite(bound, [&](const ExprPtr& node) -> ExprPtr {
-    if (node->kind != ExprKind::kColumn) return nullptr;
-    auto column = std::make_shared<Expr>(*node);
-    column->name = texts.at(node->index);
-    return column;
-  });
-  const TablePtr table = AsTable(relation);
-  return StoredText(table != nullptr ? WithTriggerRows(marked, *table) : marked);
+  ASSIGN_OR_RETURN(const StoredSql tree, definer.TreeOf(when, bound));
+  return definer.ConditionForCluster(tree);
 }
 
 }  // namespace steno::sql

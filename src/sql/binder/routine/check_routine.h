@@ -4,37 +4,39 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "sql/binder/stored/open.h"
 #include "sql/catalog/catalog_view.h"
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/parser/ast.h"
+#include "sql/plan/logical.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/sql_error.h"
 
 namespace steno::sql {
 
-struct DroppedField;  // stored/shifted_aliases.h
-struct FieldRename;   // stored/field_search.h
+class ResolutionLog;  // stored/lookups.h
 
 // The statements of a function in SQL: names, types, and what the last one gives. 42P13.
 SqlStatus CheckSqlBody(const Routine& routine, std::string_view name,
                        const FormatSettings& settings, CatalogView* view);
-// Returns a RETURN or BEGIN ATOMIC body with markers in place of names, so that later DDL and
-// settings do not change its meaning. Returns it unchanged if it names no object, nullopt if only a
-// call can bind it, and an error if it has a construct that views cannot have either.
+// Returns the tree for a standard body, whose statements are the routine's source. 42P13 for
+// polymorphic parameters, and 0A000 for a statement that is neither a query nor a change of rows.
 // REQUIRES: CheckSqlBody has accepted it.
-SqlResult<std::optional<StoredSql>> BindStandardBody(const Routine& routine, std::string_view name,
-                                                     const FormatSettings& settings,
-                                                     CatalogView* view);
-// RenameInQuery (define_view.h) for such a body.
-SqlResult<StoredSql> RenameInBody(const Routine& routine, std::string_view name,
-                                  const FieldRename& rename, const FormatSettings& settings,
-                                  CatalogView* view);
-// ShiftsUsedAlias for such a body.
-SqlResult<bool> ShiftsAliasOfBody(const Routine& routine, std::string_view name,
-                                  const DroppedField& field, CatalogView* view);
+SqlResult<StoredSql> DefineStandardBody(const Routine& routine, bool is_return,
+                                        std::string_view name, const FormatSettings& settings,
+                                        CatalogView* view);
+// Binds such statements for `log`, which may be null. The errors are the same.
+SqlResult<std::vector<LogicalStatement>> BindBodyForTree(const Routine& routine,
+                                                         std::string_view name,
+                                                         const OpenedBody& body,
+                                                         const FormatSettings& settings,
+                                                         CatalogView* view, ResolutionLog* log);
+TreeRoots RootsOfBody(const OpenedBody& body);
 
-// The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`, with markers
-// for the names of their columns. 42P17 for rows that its events do not have.
+// The WHEN of a trigger on the relation as the catalog keeps it: over `old` and `new`.
+// 42P17 for rows that its events do not have.
 SqlResult<StoredSql> BindTriggerCondition(const ast::Expr& when, const Relation& relation,
                                           const TriggerDescriptor& trigger,
                                           const FormatSettings& settings, CatalogView* view);

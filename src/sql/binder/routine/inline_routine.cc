@@ -8,7 +8,7 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/open.h"
 #include "sql/expr/collate.h"
 #include "sql/parser/ast_fields.h"
 #include "sql/parser/parser.h"
@@ -131,11 +131,11 @@ static constinit thread_local int inlined_calls = 0;
 SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
                                  const ExprBinder::Options& options, const Routine& routine,
                                  Type type, const ExprList& args) {
-  const bool may = context->may_inline && !context->mode.prints() && context->names == nullptr &&
-                   !routine.plpgsql && !routine.strict && !routine.returns_set &&
-                   !MayRunAsOtherRole(routine, context->view->scope()) && !routine.procedure &&
-                   routine.settings.empty() && !IsRowType(type.id) && type.id != TypeId::kVoid &&
-                   inlining_depth < kInlinedMax && !HasDomains(routine);
+  const bool may = context->may_inline && !context->mode.prints() &&
+                   context->resolutions == nullptr && !routine.plpgsql && !routine.strict &&
+                   !routine.returns_set && !MayRunAsOtherRole(routine, context->view->scope()) &&
+                   !routine.procedure && routine.settings.empty() && !IsRowType(type.id) &&
+                   type.id != TypeId::kVoid && inlining_depth < kInlinedMax && !HasDomains(routine);
   // A CASE in the body would take the operand of a CASE around the call for its own.
   const auto is_operand = [](const ExprPtr& arg) {
     return (arg->kind == ExprKind::kCast ? arg->args[0] : arg)->kind == ExprKind::kCaseTest;
@@ -148,13 +148,11 @@ SqlResult<ExprPtr> InlineRoutine(BindContext* context, Pending* pending,
   AbortIfCancelled();
   if (inlining_depth == 0) inlined_calls = 0;
   if (++inlined_calls > kInlinedCallsMax) return ExprPtr();
-  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, context->view));
-  const SqlResult<std::vector<ParsedStatement>> body = Parse(text, OriginOf(routine));
+  const SqlResult<OpenedBody> body = OpenBody(routine, context->view);
+  if (!body.has_value() && IsNeedsLoading(body.error())) return body.error();
   if (!body.has_value()) return ExprPtr();
-  const ast::Expr* const expression = OnlyExpression(*body);
+  const ast::Expr* const expression = OnlyExpression(body->statements);
   if (expression == nullptr) return ExprPtr();
-
-  if (routine.has_standard_body() && !IsLateBound(routine)) MarkStored((*body)[0].statement.get());
   ASSIGN_OR_RETURN(const ExprList collated, WithCollationOfCall(args));
   ArgumentNames names(routine, collated);
   const size_t sets = pending->sets.size();

@@ -67,7 +67,7 @@ SqlStatus CheckSchemaOfExtension(std::string_view extension, DescriptorId user, 
 SqlStatus CheckMayExecuteBuiltin(const BindContext& context, std::string_view name, uint32_t oid) {
   if (!ChecksCalls(context) || IsCalledBySyntax(name)) return {};
   RETURN_IF_ERROR(CheckBuiltinAcl(context.view, context.invoker, oid));
-  if (context.mode.in_stored_text || context.user != context.invoker) return {};
+  if (context.mode.in_definition() || context.user != context.invoker) return {};
   const BuiltinFunction* const function = FindBuiltinFunction(oid);
   // Overloads for an extension's type are also chosen for names that pg_catalog has.
   if (function == nullptr || function->extension.empty() ||
@@ -77,7 +77,7 @@ SqlStatus CheckMayExecuteBuiltin(const BindContext& context, std::string_view na
 }
 
 SqlStatus CheckMayNameSchema(const BindContext& context, const ast::FunctionCall& call) {
-  if (call.name.size() != 2 || !ChecksCalls(context) || context.mode.in_stored_text) return {};
+  if (call.name.size() != 2 || !ChecksCalls(context) || context.mode.in_definition()) return {};
   const bool is_catalog = call.name[0] == "pg_catalog";
   if (!is_catalog && call.name[0] != "information_schema") return {};
   return CheckBuiltinObject(context.view, context.invoker,

@@ -3,8 +3,6 @@
 #include <algorithm>
 
 #include "base/status_macros.h"
-#include "sql/binder/stored/define_view.h"
-#include "sql/catalog/stored_query.h"
 #include "sql/types/coercion.h"
 
 namespace steno::sql {
@@ -114,37 +112,17 @@ std::vector<Type> InputTypes(const Routine& routine) {
   return out;
 }
 
-static std::string KeywordsFirst(const StoredSql& body) {
-  return body.Printed([](const Reference& one) {
-    return one.kind == Reference::Kind::kLateBound ? std::optional<std::string>("") : std::nullopt;
-  });
+bool IsReturnBody(std::string_view body) {
+  return (body[0] | 0x20) == 'r';
 }
 
-bool IsReturnBody(const Routine& routine) {
-  return (KeywordsFirst(routine.body)[0] | 0x20) == 'r';
-}
-
-bool IsLateBound(const Routine& routine) {
-  return routine.body.Find(Reference::Kind::kLateBound).has_value();
-}
-
-StoredSql AsLateBound(const StoredSql& body) {
-  return StoredSql::Body(ToMarker({Reference::Kind::kLateBound}) + body.bytes());
-}
-
-SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view) {
-  if (!routine.has_standard_body()) return routine.source;
-  // RETURN expression, or BEGIN ATOMIC statements END.
-  const std::string text = KeywordsFirst(routine.body);
+std::string StatementsOfBody(std::string_view body) {
   constexpr size_t kReturn = 6;
-  if (IsReturnBody(routine)) {
-    return ToBindableText(WithUses(StoredSql::Query("SELECT" + text.substr(kReturn))), view);
-  }
-  size_t begin = text.find_first_of("cC");  // of ATOMIC
-  begin = begin == std::string_view::npos ? text.size() : begin + 1;
+  if (IsReturnBody(body)) return "SELECT" + std::string(body.substr(kReturn));
+  size_t begin = body.find_first_of("cC");  // of ATOMIC
+  begin = begin == std::string_view::npos ? body.size() : begin + 1;
   constexpr size_t kEnd = 3;
-  return ToBindableText(WithUses(StoredSql::Query(text.substr(begin, text.size() - begin - kEnd))),
-                        view);
+  return std::string(body.substr(begin, body.size() - begin - kEnd));
 }
 
 }  // namespace steno::sql

@@ -56,17 +56,8 @@ inline bool IsInput(const Routine& routine, const Routine::Parameter& parameter)
 inline bool IsOutput(const Routine::Parameter& parameter) {
   return parameter.mode == 'o' || parameter.mode == 'b' || parameter.mode == 't';
 }
-// The statements of a function in SQL, also where it was written in the standard's own syntax.
-SqlResult<std::string> SqlOf(const Routine& routine, CatalogView* view);
-// Whether the standard body is a RETURN, and not BEGIN ATOMIC.
-bool IsReturnBody(const Routine& routine);
-// A standard body that could not be bound when it was created resolves its names, operators and
-// casts at each call, like a body in a string.
-bool IsLateBound(const Routine& routine);
-StoredSql AsLateBound(const StoredSql& body);
-// How to parse the text of SqlOf. Only a standard body names objects by their ids.
-inline TextOrigin OriginOf(const Routine& routine) {
-  return routine.has_standard_body() ? TextOrigin::kInternal : TextOrigin::kUser;
-}
+// For the text of a standard body: RETURN expression, or BEGIN ATOMIC statements END.
+bool IsReturnBody(std::string_view body);
+std::string StatementsOfBody(std::string_view body);
 
 }  // namespace steno::sql

@@ -24,6 +24,12 @@ class VariableNames {
   // $n; null: there is none.
   virtual SqlResult<ExprPtr> FindParameter(int /*number*/) { return ExprPtr(); }
 
+  // For a definition: the parameter that Find has found, and whether the last name is its field.
+  struct Place {
+    int number = 0;
+    bool has_field = false;
+  };
+  virtual Place PlaceOf(const ast::Names& /*names*/) const { return {}; }
   // Rows that are found by a name, like a table.
   struct Rows {
     ExprPtr number;  // the argument of TransitionRowsFunction

@@ -7,13 +7,18 @@
 #include "sql/binder/binder.h"
 #include "sql/binder/change_binder.h"
 #include "sql/binder/expr/domain.h"
+#include "sql/binder/result_name.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/define_expression.h"
+#include "sql/binder/stored/define_view.h"
+#include "sql/binder/stored/open.h"
 #include "sql/binder/stored/table_oid.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/upgrade/upgrade_definition.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
+#include "sql/parser/tree_walk.h"
 
 namespace steno::sql {
 namespace {
@@ -55,49 +60,91 @@ class WholeParameters final : public VariableNames {
   std::vector<const Routine::Parameter*> inputs_;
 };
 
-SqlResult<std::vector<ParsedStatement>> BindStoredBody(Routine routine, std::string_view name,
-                                                       BindOptions options, CatalogView* view) {
-  WholeParameters parameters(routine, name);
-  options.parameter_types = parameters.types();
-  if (IsLateBound(routine) || std::ranges::any_of(options.parameter_types, IsPolymorphic))
-    return errors::FeatureNotSupported("only a call can bind this body");
-  routine.body = WithoutOwnAliases(routine.body);
-  ASSIGN_OR_RETURN(const std::string text, SqlOf(routine, view));
-  ASSIGN_OR_RETURN(std::vector<ParsedStatement> statements, Parse(text, OriginOf(routine)));
-  options.parameters_allowed = false;
-  options.variables = &parameters;
-  options.checks_access = false;
-  for (const ParsedStatement& one : statements) {
-    if (one.statement->kind == ast::StatementKind::kCall)
-      return errors::FeatureNotSupported("only a call can bind this body");
-    MarkStored(one.statement.get());
-    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+// Brings a tree that has been bound into the form that the printer reads: objects by their ids,
+// columns by today's names, a label for each item and no stars.
+class PresentForm : public TreeWalk<PresentForm> {
+ public:
+  explicit PresentForm(QueryLog* log) : log_(*log) {}
+
+  // A walk sees as constant a tree that its caller owns.
+  template <typename T>
+  bool Enter(const T& node) {
+    Change(const_cast<T&>(node));
+    return true;
   }
-  return statements;
+  void TakeNames() const {
+    for (const auto& [written, name] : log_.present_names)
+      *const_cast<std::string*>(written) = name;
+  }
+
+ private:
+  template <typename T>
+  void Change(T& node) {
+    if constexpr (requires { node.returning; }) {
+      WriteOut(&node.returning);
+      const Reference* const target = FindResolved(node.table.resolved, Reference::Kind::kRelation);
+      if (target != nullptr && node.alias.empty()) node.alias = target->detail;
+    }
+    if constexpr (std::same_as<T, ast::Select>) WriteOut(&node.items);
+    if constexpr (std::same_as<T, ast::InsertStatement>) {
+      for (const std::string& name : log_.inserted[&node]) node.columns.push_back({.name = name});
+    }
+    if constexpr (std::same_as<T, ast::TableName>) {
+      if (const Reference* const stored =
+              FindResolved(node.name.resolved, Reference::Kind::kRelation))
+        node.name = {.schema = std::string(kByIdSchema), .name = std::to_string(stored->id)};
+    }
+    if constexpr (requires {
+                    node.collation;
+                    node.resolved;
+                  }) {
+      if (const Reference* const stored = FindResolved(node.resolved, Reference::Kind::kCollation))
+        node.collation = {std::string(kByIdSchema),
+                          std::to_string(stored->id) + "." + std::to_string(stored->part)};
+    }
+  }
+
+  void WriteOut(std::vector<ast::SelectItem>* list) {
+    std::vector<ast::SelectItem> items;
+    for (ast::SelectItem& item : *list) {
+      // Extracted, since a new item may get the same address.
+      auto logged = log_.outputs.extract(&item);
+      if (logged.empty() || !IsStar(*item.expr)) {
+        if (!logged.empty() && !logged.mapped().empty()) item.label = logged.mapped().back().name;
+        items.push_back(std::move(item));
+        continue;
+      }
+      for (const auto& [name, value] : logged.mapped()) {
+        items.push_back({std::make_unique<ast::ColumnRef>(), name});
+        log_.exprs[items.back().expr.get()] = value;
+      }
+      log_.made.push_back(std::move(item.expr));
+    }
+    *list = std::move(items);
+  }
+
+  QueryLog& log_;
+};
+
+SqlStatus BindQueryToPrint(BoundToPrint* out, CatalogView* view) {
+  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
+  context.will_run = false;
+  context.log = &out->log;
+  RETURN_IF_ERROR(QueryBinder(&context).BindQuery(*out->query, nullptr));
+  PresentForm(&out->log).Look(*out->query);
+  return {};
 }
 
 const ast::Expr* FirstItemOf(const ast::Query& query) {
   return ast::As<ast::Select>(*query.body).items[0].expr.get();
 }
 
-// Returns null if the expression sees no columns.
-TablePtr RowOfPlace(const DefinitionPlace& place) {
-  if (place.kind == DefinitionPlace::Kind::kAlone) return nullptr;
-  if (const TypePtr domain = AsType(*place.owner))
-    return std::make_shared<TableDescriptor>(ValueTable(domain->base));
-  if (const ViewPtr view = AsView(*place.owner)) return TableOfView(*view);
-  return AsTable(*place.owner);
-}
-
 }  // namespace
 
 SqlResult<BoundToPrint> BindToPrint(const StoredQuery& query, CatalogView* view) {
   BoundToPrint out;
-  ASSIGN_OR_RETURN(out.query, ParseStoredQuery({WithoutOwnAliases(query.text), query.uses}, view));
-  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
-  context.will_run = false;
-  context.log = &out.log;
-  RETURN_IF_ERROR(QueryBinder(&context).BindQuery(*out.query, nullptr));
+  ASSIGN_OR_RETURN(out.query, OpenQuery(query, view, OwnAliases::kRemoved));
+  RETURN_IF_ERROR(BindQueryToPrint(&out, view));
   return out;
 }
 
@@ -105,42 +152,56 @@ SqlResult<BoundToPrint> BindToPrint(const StoredSql& expression, const Definitio
                                     CatalogView* view) {
   BoundToPrint out;
   if (expression.is_query()) {
-    ASSIGN_OR_RETURN(out, BindToPrint(WithUses(expression), view));
+    ASSIGN_OR_RETURN(out.query,
+                     OpenPolicy(expression, *AsTable(*place.owner), view, OwnAliases::kRemoved));
+    RETURN_IF_ERROR(BindQueryToPrint(&out, view));
     out.expression = FirstItemOf(*out.query);
     return out;
   }
-  ASSIGN_OR_RETURN(out.alone, ParseStoredExpression(WithColumnNames(expression, place)));
+  ASSIGN_OR_RETURN(
+      out.alone, OpenExpression(place.owner.has_value() ? WithColumnNames(expression, *place.owner)
+                                                        : expression));
   out.expression = out.alone.get();
   BindContext context = ContextOfStored(view, TextMode::Purpose::kRewrite);
   context.will_run = false;
-  context.parameters.allowed = false;
   context.log = &out.log;
-  Scope scope;
-  const TablePtr table = RowOfPlace(place);
-  const auto add_row = [&](const std::string& alias) {
-    AddRowToScope(*table, alias, AddRowColumns(&context, *table, alias), &scope);
-  };
-  if (place.kind == DefinitionPlace::Kind::kOldAndNew) {
-    add_row("old");
-    add_row("new");
-  } else if (table != nullptr) {
-    add_row(table->name);
+  PlacedExpressionBinder binder(place, &context);
+  if (place.kind != DefinitionPlace::Kind::kOldAndNew) {
     out.log.column_order.emplace();
-    for (const ScopeColumn& column : scope.columns()) out.log.column_order->push_back(column.name);
+    for (const ScopeColumn& column : binder.scope().columns())
+      out.log.column_order->push_back(column.name);
   }
-  Pending pending;
-  ExprBinder binder(&context, &scope, nullptr, &pending, {.construct = kStoredConstruct});
-  RETURN_IF_ERROR(binder.Bind(*out.alone));
+  ASSIGN_OR_RETURN(const ExprPtr value, binder.BindStored(*out.alone));
+  // A literal shows the type that its place gives it.
+  out.log.NoteAssigned(*out.alone, value);
+  PresentForm(&out.log).Look(*out.alone);
   return out;
 }
 
 SqlResult<BoundToPrint> BindToPrint(const Routine& routine, std::string_view name,
                                     CatalogView* view) {
   BoundToPrint out;
-  BindOptions options;
-  options.log = &out.log;
-  ASSIGN_OR_RETURN(out.statements, BindStoredBody(routine, name, options, view));
-  if (IsReturnBody(routine))
+  WholeParameters parameters(routine, name);
+  const BindOptions options{.parameter_types = parameters.types(),
+                            .parameters_allowed = false,
+                            .log = &out.log,
+                            .variables = &parameters,
+                            .checks_access = false};
+  const SqlError needs_call = errors::FeatureNotSupported("only a call can bind this body");
+  if (routine.body.Find(Reference::Kind::kLateBound).has_value() ||
+      std::ranges::any_of(options.parameter_types, IsPolymorphic)) {
+    return needs_call;
+  }
+  ASSIGN_OR_RETURN(OpenedBody body, OpenBody(routine, view, OwnAliases::kRemoved));
+  out.statements = std::move(body.statements);
+  for (const ParsedStatement& one : out.statements) {
+    if (one.statement->kind == ast::StatementKind::kCall) return needs_call;
+    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+  }
+  PresentForm form(&out.log);
+  form.TakeNames();
+  for (const ParsedStatement& one : out.statements) form.Look(*one.statement);
+  if (body.is_return)
     out.expression =
         FirstItemOf(*ast::As<ast::SelectStatement>(*out.statements[0].statement).query);
   return out;
@@ -148,12 +209,10 @@ SqlResult<BoundToPrint> BindToPrint(const Routine& routine, std::string_view nam
 
 SqlResult<std::set<DescriptorId>> TablesGroupedByKey(const Routine& routine, std::string_view name,
                                                      CatalogView* view) {
-  if (routine.body.bytes().find("GROUP BY") == std::string::npos) return std::set<DescriptorId>();
-  NameLog log;
-  BindOptions options;
-  options.names = &log;
-  RETURN_IF_ERROR(BindStoredBody(routine, name, options, view));
-  return std::move(log.grouped_by_key);
+  if (routine.body.is_tree() || routine.body.bytes().find("GROUP BY") == std::string::npos)
+    return TablesGroupedByKey(routine.body);
+  ASSIGN_OR_RETURN(const StoredSql converted, UpgradeBody(routine, name, view));
+  return TablesGroupedByKey(converted);
 }
 
 }  // namespace steno::sql

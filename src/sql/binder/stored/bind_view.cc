@@ -7,7 +7,7 @@
 #include "sql/binder/check_access.h"
 #include "sql/binder/locking.h"
 #include "sql/binder/query_binder.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/open.h"
 
 namespace steno::sql {
 namespace {
@@ -42,7 +42,7 @@ SqlResult<BoundFrom> QueryBinder::BindView(const ViewDescriptor& view, const ast
     ASSIGN_OR_RETURN(Relation relation, context_.view->FindRelation(view.id));
     RETURN_IF_ERROR(CheckUse(context_.view, {std::move(relation), kRootRoleId}));
   }
-  ASSIGN_OR_RETURN(const ast::QueryPtr query, ParseStoredQuery(view.query, context_.view));
+  ASSIGN_OR_RETURN(const ast::QueryPtr query, OpenQuery(view.query, context_.view));
 
   const std::string& name = alias.name.empty() ? view.name : alias.name;
   Options options;

@@ -6,13 +6,12 @@
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr_binder.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/define_expression.h"
+#include "sql/binder/stored/open.h"
 #include "sql/binder/stored/table_oid.h"
-#include "sql/binder/stored/whole_rows.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/expr/function.h"
 #include "sql/expr/routine_calls.h"
-#include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -36,15 +35,11 @@ Words WordsFor(Computation what) {
 }
 
 SqlResult<ExprPtr> BindOn(BindContext* context, const ast::Expr& expr, std::string_view construct,
-                          const TableDescriptor& table, bool keeps_unknown = false) {
-  context->parameters.allowed = false;
-  const std::vector<ColumnId> ordinals = AddRowColumns(context, table, table.name);
-  Scope scope;
-  AddRowToScope(table, table.name, ordinals, &scope);
-  Pending pending;
-  ExprBinder binder(context, &scope, nullptr, &pending, {.construct = construct});
-  // A literal takes the type of its column.
-  return keeps_unknown ? binder.Bind(expr) : binder.BindTyped(expr);
+                          const TableDescriptor& table) {
+  ASSIGN_OR_RETURN(
+      ExprPtr value,
+      PlacedExpressionBinder(DefinitionPlace::In(table), context).Bind(expr, construct));
+  return ResolveUnknown(*context, std::move(value));
 }
 
 ExprPtr RowOfArguments(const Expr& call) {
@@ -121,18 +116,15 @@ SqlResult<bool> IsImmutable(const ExprPtr& value, CatalogView* view) {
   return immutable && VolatilityOf(*rest) == Volatility::kImmutable;
 }
 
+// `*opened` must outlive the use of the context.
 SqlResult<ExprPtr> ReadOn(BindContext* context, const ColumnDescriptor& column,
-                          const TableDescriptor& table) {
-  ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column.default_expr));
-  return BindOn(context, *parsed, kStoredConstruct, table);
+                          const TableDescriptor& table, ast::ExprPtr* opened) {
+  ASSIGN_OR_RETURN(*opened, OpenExpression(column.default_expr));
+  return PlacedExpressionBinder(DefinitionPlace::In(table), context)
+      .Bind(**opened, kStoredConstruct);
 }
 
-SqlResult<ExprPtr> CastTo(const BindContext& given, ExprPtr value, const ColumnDescriptor& column) {
-  // A user-defined cast becomes part of the stored text.
-  BindContext context(given.mode.from_catalog() ? nullptr : given.view);
-  if (context.view != nullptr && value->type.id != TypeId::kUnknown)
-    context.mode.purpose = TextMode::Purpose::kDefine;
-  context.settings = given.settings;
+SqlResult<ExprPtr> CastTo(BindContext& context, ExprPtr value, const ColumnDescriptor& column) {
   const Type from = value->type;
   ASSIGN_OR_RETURN(
       value, TryCoerce(context, std::move(value), column.type, CastContext::kAssignment, true));
@@ -178,11 +170,13 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
                                    ColumnDescriptor* column, CatalogView* view) {
   const Words words = WordsFor(what);
   // Who makes it must be allowed to call what it calls.
-  BindContext context(view);
-  context.settings = &settings;
-  context.mode.purpose = TextMode::Purpose::kDefine;
-  ASSIGN_OR_RETURN(ExprPtr value,
-                   BindOn(&context, expr, words.construct, table, what == Computation::kColumn));
+  ExpressionDefiner definer(DefinitionPlace::In(table), settings, view);
+  BindContext& context = definer.context();
+  ASSIGN_OR_RETURN(ExprPtr value, definer.Bind(expr, words.construct));
+  // A literal takes the type of a generated column.
+  if (what != Computation::kColumn) {
+    ASSIGN_OR_RETURN(value, ResolveUnknown(context, std::move(value)));
+  }
   if (column->type.id == TypeId::kInvalid) column->type = value->type;
   ASSIGN_OR_RETURN(value, CastTo(context, std::move(value), *column));
   if (what == Computation::kColumn) RETURN_IF_ERROR(CheckSources(*value, table));
@@ -199,23 +193,17 @@ SqlResult<ExprPtr> BindComputation(const ast::Expr& expr, Computation what,
   if (!immutable) {
     return errors::Make(sqlstate::kInvalidObjectDefinition, std::string(words.not_immutable));
   }
-  RETURN_IF_ERROR(CheckNeedsNoColumnNames(*value));
+  ASSIGN_OR_RETURN(const StoredSql tree, definer.TreeOf(expr, value));
+  ASSIGN_OR_RETURN(column->default_expr, definer.ForCluster(tree));
   column->computed = true;
-  column->default_expr = StoredText(value);
-  // What the catalog stores must mean the same when it is read.
-  SqlResult<ExprPtr> read = ComputationOf(*column, table, view);
-  if (!read.has_value() && IsNeedsLoading(read.error())) return read;
-  if (!read.has_value()) {
-    return errors::FeatureNotSupported("an expression that is stored as " +
-                                       SqlForMessage(column->default_expr) + " is not supported");
-  }
   return value;
 }
 
 SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDescriptor& table,
                                  CatalogView* view, DescriptorId sponsor) {
   BindContext context = ContextOfStored(view);
-  SqlResult<ExprPtr> read = ReadOn(&context, column, table);
+  ast::ExprPtr opened;
+  SqlResult<ExprPtr> read = ReadOn(&context, column, table, &opened);
   const bool denied =
       !read.has_value() && read.error().sqlstate == sqlstate::kInsufficientPrivilege;
   if (denied && column.only_in_indexes()) {
@@ -233,8 +221,17 @@ SqlResult<ExprPtr> ComputationWithCallsOf(const ColumnDescriptor& column,
   BindContext context = ContextOfStored(view);
   context.invoker = sponsor;
   context.may_inline = false;
-  ASSIGN_OR_RETURN(ExprPtr value, ReadOn(&context, column, table));
-  return CastTo(ContextOfStored(view), std::move(value), column);
+  ast::ExprPtr opened;
+  ASSIGN_OR_RETURN(ExprPtr value, ReadOn(&context, column, table, &opened));
+  return CastTo(context, std::move(value), column);
+}
+
+SqlResult<ExprPtr> ComparableComputationOf(const ColumnDescriptor& column,
+                                           const TableDescriptor& table, CatalogView* view) {
+  ASSIGN_OR_RETURN(const ast::ExprPtr printed, Reprinted(column.default_expr, table, view));
+  BindContext context = ContextOfStored(view);
+  ASSIGN_OR_RETURN(ExprPtr value, BindOn(&context, *printed, kStoredConstruct, table));
+  return CastTo(context, std::move(value), column);
 }
 
 SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,
@@ -242,7 +239,8 @@ SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column
   // Functions are called: inside they may leave arguments alone that the text names all the same.
   BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
   context.invoker = kRootRoleId;
-  ASSIGN_OR_RETURN(const ExprPtr value, ReadOn(&context, column, table));
+  ast::ExprPtr opened;
+  ASSIGN_OR_RETURN(const ExprPtr value, ReadOn(&context, column, table, &opened));
   std::set<int> used;
   CollectColumns(*value, &used);
   std::set<uint32_t> ids;

@@ -33,6 +33,9 @@ SqlResult<ExprPtr> ComputationOf(const ColumnDescriptor& column, const TableDesc
 SqlResult<ExprPtr> ComputationWithCallsOf(const ColumnDescriptor& column,
                                           const TableDescriptor& table, CatalogView* view,
                                           DescriptorId sponsor);
+// The same in a form that does not depend on how it was written: an IN list becomes = ANY.
+SqlResult<ExprPtr> ComparableComputationOf(const ColumnDescriptor& column,
+                                           const TableDescriptor& table, CatalogView* view);
 // The ids of the columns that it is computed from.
 SqlResult<std::set<uint32_t>> ColumnsComputedFrom(const ColumnDescriptor& column,
                                                   const TableDescriptor& table, CatalogView* view);

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/strings/numbers.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/binder/stored/stored_values.h"
 #include "sql/catalog/describe/definition_names.h"
 #include "sql/catalog/describe/no_session.h"
 #include "sql/catalog/describe/relation_name.h"
@@ -100,23 +100,30 @@ SqlResult<MaybeObject> FindLiteralObject(const BindContext& context, TypeId type
   return object;
 }
 
-void LogObjects(const std::vector<LiteralObject>& objects, const Expr& constant, std::string text,
-                NameLog* log) {
-  // No other code stores the literal after this.
-  const auto literal = log->literals.extract(constant.position);
-  log->values.push_back({literal.mapped(), std::move(text)});
-  log->missing_casts[literal.mapped()] = constant.type.id;
-  for (const LiteralObject& object : objects) {
-    if (object.is_part) log->routine_constants.emplace_back(object.descriptor, object.oid);
-    if (!object.is_part && object.descriptor != 0) log->constants.push_back(object.descriptor);
-  }
+Datum AsOids(const Datum& value) {
+  if (value.kind() != Datum::Kind::kArray) return value;
+  ArrayValue array = value.as_array();
+  array.element = TypeId::kOid;
+  return Datum::FromArray(std::move(array));
 }
 
-bool StoresObjectLiteral(const BindContext& context, const Expr& literal, TypeId element) {
-  if (!IsReg(element) || context.view == nullptr) return false;
-  if (context.names != nullptr) return context.names->literals.contains(literal.position);
-  return context.mode.purpose == TextMode::Purpose::kDefine ||
-         context.mode.purpose == TextMode::Purpose::kRewrite;
+// `text` is the value, with the digits of each object's OID.
+std::vector<Reference> PiecesOfObjects(const std::vector<LiteralObject>& objects, TypeId type,
+                                       std::string_view text) {
+  using enum Reference::Kind;
+  std::vector<Reference> pieces;
+  size_t at = text.starts_with('[') ? text.find('=') : 0;
+  size_t copied = 0;
+  for (const LiteralObject& object : objects) {
+    const std::string digits = std::to_string(object.oid);
+    at = text.find(digits, at);
+    if (at > copied) pieces.push_back({kText, 0, 0, std::string(text.substr(copied, at - copied))});
+    pieces.push_back(object.is_part ? Reference{kObject, object.descriptor, object.oid}
+                                    : Reference{kOid, object.oid, static_cast<uint32_t>(type)});
+    copied = at += digits.size();
+  }
+  if (copied < text.size()) pieces.push_back({kText, 0, 0, std::string(text.substr(copied))});
+  return pieces;
 }
 
 }  // namespace
@@ -124,7 +131,8 @@ bool StoresObjectLiteral(const BindContext& context, const Expr& literal, TypeId
 SqlResult<ExprPtr> BindObjectLiteral(BindContext& context, const Expr& literal, TypeId type) {
   const bool is_array = IsTrueArray(type);
   const TypeId element = is_array ? ElementOf(type) : type;
-  if (!StoresObjectLiteral(context, literal, element)) return ExprPtr();
+  if (!IsReg(element) || context.view == nullptr || context.resolutions == nullptr)
+    return ExprPtr();
   ArrayValue texts = ArrayValue::Of(TypeId::kText, {literal.value});
   if (is_array) {
     const SqlResult<Datum> read = TextIn(Type{TypeId::kTextArray}, literal.value.as_string());
@@ -146,21 +154,16 @@ SqlResult<ExprPtr> BindObjectLiteral(BindContext& context, const Expr& literal, 
         object->is_part ? ToMarker({Reference::Kind::kObject, object->descriptor, object->oid})
                         : std::to_string(object->oid));
   }
-  // As a name, a newer built-in type could mean a user's: see upgrade/stored_names.h.
-  const bool stays_name = !is_array && objects[0].oid < kFirstUserId &&
-                          objects[0].oid != kPublicSchemaId &&
-                          !(type == TypeId::kRegType && IsAddedType(TypeId{objects[0].oid}));
-  if (stays_name) return ExprPtr();
   auto constant = std::make_shared<Expr>(literal);
   constant->type = Type{type};
   constant->value = is_array ? Datum::FromArray(std::move(oids)) : oids.elements[0];
   std::string text = is_array ? TextForMessage(Type{TypeId::kTextArray}, Datum::FromArray(texts))
                               : std::string(texts.elements[0].as_string());
-  if (context.names != nullptr) {
-    LogObjects(objects, *constant, std::move(text), context.names);
-  } else {
-    constant->name = std::move(text);
-  }
+  if (context.mode.prints()) constant->name = std::move(text);
+  ASSIGN_OR_RETURN(
+      const std::string digits,
+      TextOut(Type{is_array ? TypeId::kOidArray : TypeId::kOid}, AsOids(constant->value)));
+  NoteLiteral(context, literal, Type{type}, PiecesOfObjects(objects, element, digits));
   return ExprPtr(std::move(constant));
 }
 

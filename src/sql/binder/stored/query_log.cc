@@ -4,7 +4,6 @@
 #include <charconv>
 
 #include "sql/binder/stored/table_oid.h"
-#include "sql/binder/stored/whole_rows.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/routine_calls.h"
 
@@ -100,7 +99,8 @@ void QueryLog::NoteAssigned(const ast::Expr& written, const ExprPtr& value) {
 
 ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& pending) {
   if (IsTableOid(*bound)) bound = MakeColumn(0, bound->type, bound->name);
-  if (written.kind == ast::ExprKind::kRow && IsRowList(ast::As<ast::RowExpr>(written)))
+  if (written.kind == ast::ExprKind::kRow && written.resolved == nullptr &&
+      IsRowList(ast::As<ast::RowExpr>(written)))
     bound = NoteRowList(ast::As<ast::RowExpr>(written), bound);
   Part part{.written = &written, .bound = bound};
   // A call may come to its argument, which is a part already: date(max(d)).
@@ -127,13 +127,14 @@ ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& p
 
 ExprPtr QueryLog::NoteColumn(const ast::ColumnRef& written, const ScopeColumn& column,
                              const Scope& scope, const ExprPtr& bound) {
-  Part part{.written = &written, .bound = bound, .column = column.name, .row = column.table};
+  Part part{
+      .written = &written, .bound = bound, .column = column.field_name(), .row = column.table};
   const auto own = [&](const ScopeColumn& one) {
     const auto owner = owners_.find({one.table, one.id});
     if (owner == owners_.end()) return;
     part.table = owner->second.table;
     part.ordinal = owner->second.ordinal;
-    part.column = one.name;
+    part.column = one.field_name();
   };
   own(column);
   // What USING merged is still one side's, unless it is computed from both.
@@ -161,16 +162,18 @@ ExprPtr QueryLog::NoteDomain(const ast::TypeCast& written, DescriptorId domain,
 void QueryLog::NoteMember(const ast::TableRef& ref, const Scope& scope,
                           const ColumnTable& columns) {
   if (ref.kind == ast::TableRefKind::kJoin || scope.tables().empty()) return;
-  Member member{.alias = scope.tables()[0].alias, .columns = {}};
+  const ScopeTable& table = scope.tables()[0];
+  const bool has_own_name = ref.alias.name.empty() && !table.relation.empty();
+  Member member{has_own_name ? table.relation : table.alias, {}, table.alias};
   for (const ScopeColumn& column : scope.columns()) {
     owners_[{column.table, column.id}] = {&ref, static_cast<int>(member.columns.size())};
-    member.columns.push_back(
-        {column.name, columns.Get(column.id).type, column.source.relation == 0, column.is_new});
+    member.columns.push_back({column.field_name(), columns.Get(column.id).type,
+                              column.source.relation == 0, column.is_new, column.name});
   }
   // For its system columns, since it may have no others.
-  const std::pair first(member.alias, scope.tables()[0].first);
+  const std::pair first(table.alias, scope.tables()[0].first);
   if (first.second >= 0 && owners_[first].table != &ref) owners_[first] = {&ref};
-  owners_[{member.alias, kNoColumn}] = {&ref};
+  owners_[{table.alias, kNoColumn}] = {&ref};
   members[&ref] = std::move(member);
 }
 

@@ -41,8 +41,9 @@ struct QueryLog {
   struct Column {
     std::string name;
     Type type;
-    bool renamed = false;  // by the alias of the table
-    bool is_new = false;   // see ScopeColumn
+    bool renamed = false;          // by the alias of the table
+    bool is_new = false;           // see ScopeColumn
+    std::string stored_name = {};  // by which USING finds it
   };
   struct Target {
     DescriptorId id = 0;
@@ -51,6 +52,12 @@ struct QueryLog {
   struct Member {
     std::string alias;
     std::vector<Column> columns;
+    std::string stored_alias = {};  // by which FOR UPDATE finds it
+  };
+  // A column of a select list or of RETURNING.
+  struct Output {
+    std::string name;
+    ExprPtr of_star;  // null unless the item is a star
   };
 
   // Each expression of the tree by itself, before what stands around it changes it.
@@ -74,6 +81,15 @@ struct QueryLog {
   // For an expression over a table's row: a list of columns is its whole row only in this order.
   std::optional<ast::Names> column_order = {};
 
+  // These let bind_to_print.cc give a stored tree today's names, and write its stars out.
+  std::map<const ast::SelectItem*, std::vector<Output>> outputs = {};
+  std::map<const std::string*, std::string> present_names = {};
+  std::map<const ast::InsertStatement*, ast::Names> inserted = {};  // without a list of columns
+  // The values of literals, by their types and as they were written.
+  std::map<std::pair<std::string, TypeId>, Datum> literals = {};
+  // Nodes that the binder has made in the place of stored ones, to which parts point.
+  std::vector<std::shared_ptr<const ast::Expr>> made = {};
+
   const Part& PartOf(const Expr& e) const;
   bool IsWholeRow(const Expr& e) const;
 
@@ -85,6 +101,9 @@ struct QueryLog {
   ExprPtr NoteRow(const ast::ColumnRef& written, const ScopeColumn& any, const ExprPtr& bound);
   ExprPtr NoteDomain(const ast::TypeCast& written, DescriptorId domain, const ExprPtr& value);
   void NoteMember(const ast::TableRef& ref, const Scope& scope, const ColumnTable& columns);
+  void NoteOutput(const ast::SelectItem& item, const std::string& name, ExprPtr of_star = nullptr) {
+    outputs[&item].push_back({name, std::move(of_star)});
+  }
   // `value` has the type of the column that it is assigned to.
   void NoteAssigned(const ast::Expr& written, const ExprPtr& value);
   // `values` are by parameter, and `places` has the parameter of each argument.

@@ -11,8 +11,4 @@ namespace steno::sql {
 // `e`, of type regclass, as a constant, where it is the name of a relation; else as it is. 42P01.
 SqlResult<ExprPtr> LookUpRelation(BindContext& context, ExprPtr e);
 
-// If `e` is a literal that names a type, a function or a schema, notes its OID in context.names, so
-// that the stored definition follows a rename.
-SqlStatus LogObjectLiteral(BindContext& context, const Expr& e);
-
 }  // namespace steno::sql

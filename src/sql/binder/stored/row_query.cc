@@ -1,5 +1,7 @@
 #include "sql/binder/stored/row_query.h"
 
+#include "sql/binder/stored/open.h"
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/expr/routine_calls.h"
 #include "sql/parser/parser.h"
 
@@ -32,18 +34,33 @@ std::set<ColumnId> ColumnsUsedBy(const Expr& bound, const Pending& pending) {
   return used;
 }
 
-ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& alias,
-                        const std::vector<ExprBinder::NamedField>& row, uint32_t call) {
+SqlResult<ExprPtr> QueryForEachRow(const ast::Expr& value, Type type, const RowOfQuery& row,
+                                   uint32_t call) {
   ExprList args(1);
   std::string columns;
-  for (const ExprBinder::NamedField& column : row) {
+  for (const ExprBinder::NamedField& column : row.fields) {
     if (args.size() > 1) columns += ", ";
     columns += "$" + std::to_string(args.size()) + " AS " + QuoteIdentifier(column.name);
     args.push_back(column.value);
   }
-  const std::string query =
-      "SELECT " + text + " FROM (SELECT " + columns + ") AS " + QuoteIdentifier(alias);
-  args[0] = MakeConstant(Type{TypeId::kText}, Datum::String(query));
+  // AND converts a condition as the binder has done.
+  const bool is_condition = type.id == TypeId::kBool;
+  ASSIGN_OR_RETURN(const std::vector<ParsedStatement> parsed,
+                   Parse(std::string(is_condition ? "SELECT NULL AND true" : "SELECT NULL") +
+                             " FROM (SELECT " + columns + ") AS " + QuoteIdentifier(row.alias),
+                         TextOrigin::kInternal));
+  ast::Statement& statement = *parsed[0].statement;
+  auto& select = ast::As<ast::Select>(*ast::As<ast::SelectStatement>(statement).query->body);
+  ast::ExprPtr& item = select.items[0].expr;
+  ast::ExprPtr& place = is_condition ? ast::As<ast::BoolExpr>(*item).args[0] : item;
+  ASSIGN_OR_RETURN(place, CopyOfExpression(value));
+  if (value.resolved != nullptr)
+    select.from[0]->resolved =
+        std::make_shared<Resolved>(Resolved{value.resolved->answers, row.names});
+  ASSIGN_OR_RETURN(const StoredSql query,
+                   EncodeTree(StoredSql::Form::kQuery, {.statements = {&statement}}, nullptr));
+  args[0] = MakeConstant(Type{TypeId::kText},
+                         Datum::String(ShownTextOf(statement) + ";" + query.bytes()));
   return MakeRoutineCall({.oid = call}, "policy", RoutineFunction(/*strict=*/false, false), type,
                          std::move(args), 0);
 }

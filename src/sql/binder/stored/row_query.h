@@ -32,10 +32,16 @@ class BindingStored {
 // Returns the columns of the row that `bound` and its correlated subqueries use.
 std::set<ColumnId> ColumnsUsedBy(const Expr& bound, const Pending& pending);
 
-// Returns a call that runs `SELECT text` over a row named `alias`, with the privileges of the
-// session's role.
-ExprPtr QueryForEachRow(const std::string& text, Type type, const std::string& alias,
-                        const std::vector<ExprBinder::NamedField>& row,
-                        uint32_t call = kPolicyCall);
+// The row that such a query reads.
+struct RowOfQuery {
+  std::string alias;
+  std::vector<ExprBinder::NamedField> fields;
+  // If not empty, the names that a stored tree has for them, as NameColumns finds these.
+  std::vector<Reference> names = {};
+};
+
+// Returns a call that runs `SELECT value` over the row, with the privileges of the session's role.
+SqlResult<ExprPtr> QueryForEachRow(const ast::Expr& value, Type type, const RowOfQuery& row,
+                                   uint32_t call = kPolicyCall);
 
 }  // namespace steno::sql

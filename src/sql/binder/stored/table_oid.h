@@ -30,11 +30,4 @@ inline bool IsTableOid(const Expr& e) {
   return IsConstant(e) && e.type.id == TypeId::kOid && e.name == "tableoid";
 }
 
-// Returns `e` in the form that stores the OID instead of the name.
-inline ExprPtr WithConstantTableOid(const ExprPtr& e) {
-  return Rewrite(e, [](const ExprPtr& node) {
-    return IsTableOid(*node) ? MakeConstant(node->type, node->value) : nullptr;
-  });
-}
-
 }  // namespace steno::sql

@@ -19,7 +19,7 @@ SqlResult<bool> FollowsOldPatterns(const BindContext& context) {
 
 // The text may be stored, as an expression or as a query.
 bool MayDefinePattern(const BindContext& context) {
-  return context.mode.purpose == TextMode::Purpose::kDefine || context.names != nullptr ||
+  return context.mode.purpose == TextMode::Purpose::kDefine || context.resolutions != nullptr ||
          context.log != nullptr;
 }
 
@@ -70,11 +70,7 @@ SqlResult<bool> TakesUntypedPositions(const BindContext& context, const ExprList
     return false;
   }
   if (context.mode.in_stored_text) return true;
-  ASSIGN_OR_RETURN(const bool follows_old, FollowsOldPatterns(context));
-  if (follows_old || (context.names == nullptr && context.log == nullptr)) return follows_old;
-  return errors::FeatureNotSupported(
-             "substring() with two arguments of unknown type is not supported in this place")
-      .WithHint("Cast them to text for a pattern, or to integer for positions.");
+  return FollowsOldPatterns(context);
 }
 
 }  // namespace steno::sql

@@ -14,7 +14,7 @@ namespace steno::sql {
 SqlStatus ChoosePatternRules(const BindContext& context, ResolvedCall* call, ExprList* args);
 
 // Whether substring(x, '1', '2') takes positions, as in 0.5, and not a pattern and its escape.
-// Queries are stored with such literals as they were written, so new ones must have casts (0A000).
+
 SqlResult<bool> TakesUntypedPositions(const BindContext& context, const ExprList& args);
 
 }  // namespace steno::sql

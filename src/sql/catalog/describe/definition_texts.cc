@@ -13,6 +13,8 @@
 #include "sql/catalog/snapshot/snapshot_index.h"
 #include "sql/catalog/snapshot/snapshot_memo.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/catalog/virtual/virtual_fill.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
@@ -130,8 +132,11 @@ std::string ExpressionAsStored(const StoredSql& sql, const DefinitionPlace& plac
                                const CatalogSnapshot& snapshot, const RegNames& names) {
   const TablePtr table = place.owner.has_value() ? AsTable(*place.owner) : nullptr;
   const std::string name = table == nullptr ? "" : QuoteIdentifier(table->name);
-  if (!sql.is_query())
-    return ShownSql(WithWholeRowsShown(WithColumnNames(sql, place).bytes(), name), names);
+  if (!sql.is_query()) {
+    const StoredSql named = place.owner.has_value() ? WithColumnNames(sql, *place.owner) : sql;
+    return ShownSql(WithWholeRowsShown(named.text(), name), names);
+  }
+  if (sql.is_tree()) return "(" + TreeAsWritten(sql) + ")";
   const std::string schema = names.NameOf(TypeId::kRegNamespace, table->schema_id).value_or("");
   const std::string query =
       DefinitionOf(snapshot, WithUses(sql), names, {table->id, schema + "." + name});
@@ -140,15 +145,6 @@ std::string ExpressionAsStored(const StoredSql& sql, const DefinitionPlace& plac
 }
 
 }  // namespace
-
-StoredSql WithColumnNames(const StoredSql& expression, const DefinitionPlace& place) {
-  if (!place.owner.has_value()) return expression;
-  return StoredSql::Expression(
-      expression.Printed([&](const Reference& name) -> std::optional<std::string> {
-        if (name.kind != Reference::Kind::kColumn) return std::nullopt;
-        return QuoteIdentifier(ColumnName(*place.owner, name.part));
-      }));
-}
 
 std::string NodeTreeOf(DescriptorId owner, const std::vector<const StoredSql*>& expressions) {
   std::string tree = fmt::format("{}{}", kNodeTreeBegin, owner);
@@ -231,7 +227,10 @@ std::string DefinitionTexts::Query(DescriptorId id, const StoredQuery& query,
   return Remembered(
              fmt::format("q{:d} {}", pretty, id),
              [&](QueryTexts& printer) { return printer.TextOf(query, columns, style, names_); },
-             [&] { return DefinitionOf(snapshot_, query, names_); })
+             [&] {
+               return query.text.is_tree() ? " " + TreeAsWritten(query.text) + ";"
+                                           : DefinitionOf(snapshot_, query, names_);
+             })
       .text;
 }
 
@@ -239,7 +238,11 @@ std::string DefinitionTexts::Body(const RoutineDescriptor& all, const Routine& r
   return Remembered(
              fmt::format("b{}", routine.oid),
              [&](QueryTexts& printer) { return printer.TextOf(all, routine, names_); },
-             [&] { return WithPrintedBody(snapshot_, routine, names_).body.bytes(); })
+             [&] {
+               return routine.body.is_tree()
+                          ? TreeAsWritten(routine.body)
+                          : WithPrintedBody(snapshot_, routine, names_).body.bytes();
+             })
       .text;
 }
 

@@ -36,9 +36,6 @@ struct DefinitionPlace {
   }
 };
 
-// Returns the expression with today's names for the columns that it has by their numbers.
-StoredSql WithColumnNames(const StoredSql& expression, const DefinitionPlace& place);
-
 struct DefinitionStyle {
   bool pretty = false;   // with fewer parentheses
   bool on_lines = true;  // CASE and the clauses of queries begin lines

@@ -138,13 +138,6 @@ std::string RoutineTextOf(const RoutineDescriptor& all, const Routine& routine, 
   return Signature(all, routine, type_name);
 }
 
-std::string TriggerConditionOf(const TriggerDescriptor& trigger, const Relation& relation) {
-  return trigger.condition.Printed([&](const Reference& name) {
-    return name.kind == Reference::Kind::kColumn ? QuoteIdentifier(ColumnName(relation, name.part))
-                                                 : ToMarker(name);
-  });
-}
-
 std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& relation,
                           const std::string& table, const std::string& function,
                           const DefinitionTexts& texts, bool pretty) {

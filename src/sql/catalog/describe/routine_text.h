@@ -18,8 +18,6 @@ std::string RoutineTextOf(const RoutineDescriptor& all, const Routine& routine,
                           SystemCatalog::RoutinePart part, const std::string& schema,
                           const DefinitionTexts& texts, const TypeNamer& type_name);
 
-// The condition of a trigger with the names that the columns have now; other markers stay.
-std::string TriggerConditionOf(const TriggerDescriptor& trigger, const Relation& relation);
 // `table` and `function` are names as they print.
 std::string TriggerTextOf(const TriggerDescriptor& trigger, const Relation& relation,
                           const std::string& table, const std::string& function,

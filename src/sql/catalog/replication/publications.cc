@@ -143,14 +143,6 @@ std::vector<Coverage> PublishedTablesOf(const CatalogSnapshot& snapshot, Descrip
   return distinct;
 }
 
-StoredSql FilterText(const Publication::Table& entry, const TableDescriptor& table) {
-  return StoredSql::Expression(entry.filter.Printed([&](const Reference& name) -> std::string {
-    if (name.kind != Reference::Kind::kColumn) return ToMarker(name);
-    const int ordinal = table.OrdinalOf(name.part);
-    return ordinal < 0 ? "?" : QuoteIdentifier(table.columns[static_cast<size_t>(ordinal)].name);
-  }));
-}
-
 const IndexDescriptor* IdentityIndexOf(const TableDescriptor& table) {
   if (table.replica_identity == 'd') return table.HasHiddenKey() ? nullptr : &table.primary();
   if (table.replica_identity != 'i') return nullptr;

@@ -82,8 +82,6 @@ std::vector<Coverage> CoverageOf(const CatalogSnapshot& snapshot, DescriptorId d
 std::vector<Coverage> PublishedTablesOf(const CatalogSnapshot& snapshot, DescriptorId database,
                                         const Publication& publication);
 
-// Returns the filter as a stored expression with the current column names.
-StoredSql FilterText(const Publication::Table& entry, const TableDescriptor& table);
 // Returns the index whose columns identify a row to consumers, or null if there is none.
 const IndexDescriptor* IdentityIndexOf(const TableDescriptor& table);
 

@@ -27,7 +27,7 @@ bool SortsByRules(const TableDescriptor& table, const ColumnDescriptor& column) 
 bool MayComputeByRules(const TableDescriptor& table, const ColumnDescriptor& column) {
   if (!column.only_in_indexes()) return false;
   if (table.text_rules.sorts_by_language() || !ComparesBytes(table.text_rules.letters)) return true;
-  const std::string& text = column.default_expr.bytes();
+  const std::string text = column.default_expr.text();
   return text.find("-x-icu\"") != std::string::npos ||
          column.default_expr.Find(Reference::Kind::kCollation).has_value() ||
          std::ranges::any_of(table.columns, [&table](const ColumnDescriptor& source) {

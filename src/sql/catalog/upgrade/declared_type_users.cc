@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/references.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/catalog/upgrade/hidden_names.h"
 #include "sql/expr/aggregate.h"
 #include "sql/expr/function.h"
@@ -106,7 +107,7 @@ class CollationsLikeC {
   }
   bool AreIn(const StoredSql& sql) const {
     const auto is_one = [this](const Reference& one) { return by_id_.contains(one.id); };
-    return AreIn(absl::AsciiStrToLower(sql.bytes())) ||
+    return AreIn(absl::AsciiStrToLower(SearchableTextOf(sql))) ||
            std::ranges::any_of(sql.References(), is_one);
   }
   bool AreWrittenIn(const ObjectOutline& one) const {
@@ -162,7 +163,8 @@ bool DependsOnLetters(const ObjectOutline& one) {
   std::string text = one.sources;
   if (AsRoutine(one.object) != nullptr) {
     // A standard body stops seeing the "C" that a string body writes on its argument.
-    for (const StoredSql& sql : one.stored) text += absl::AsciiStrToLower(sql.bytes()) + "\n";
+    for (const StoredSql& sql : one.stored)
+      text += absl::AsciiStrToLower(SearchableTextOf(sql)) + "\n";
   }
   const std::string_view source = text;
   return std::ranges::any_of(kNames, [source](auto name) { return HasName(source, name); }) ||

@@ -11,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/catalog/upgrade/declared_type_users.h"
 #include "sql/catalog/upgrade/hidden_names.h"
 #include "sql/expr/functions/pattern_calls.h"
@@ -106,7 +107,7 @@ struct PatternFinder : TreeWalk<PatternFinder> {
 };
 
 PatternChange OwnChangeOf(const StoredSql& sql) {
-  const PatternChange at_most = ChangeOfSource(absl::AsciiStrToLower(sql.bytes()));
+  const PatternChange at_most = ChangeOfSource(absl::AsciiStrToLower(SearchableTextOf(sql)));
   if (at_most == PatternChange::kNone || sql.form() != StoredSql::Form::kExpression) return at_most;
   const SqlResult<ast::ExprPtr> parsed = ParseExpression(ToParsable(sql), TextOrigin::kInternal);
   if (!parsed.has_value()) return at_most;
@@ -121,7 +122,7 @@ struct PatternUses : ReferenceVisitor {
     own = std::max(own, OwnChangeOf(*sql));
     for (const Reference& reference : sql->References()) ids.insert(reference.id);
     if (owner.routine != nullptr && sql == &owner.routine->body) {
-      sources += absl::AsciiStrToLower(owner.routine->source + sql->bytes());
+      sources += absl::AsciiStrToLower(owner.routine->source + SearchableTextOf(*sql));
     }
   }
 
@@ -325,7 +326,7 @@ void MarkTemporaryPatterns(TableDescriptor* table) {
 }
 
 void WordBoundaryRespeller::VisitSql(const ReferenceOwner&, StoredSql* sql) {
-  if (sql->form() != StoredSql::Form::kExpression) return;
+  if (sql->form() != StoredSql::Form::kExpression || sql->is_tree()) return;
   if (!MentionsWord(sql->bytes(), "\\b") && !MentionsWord(sql->bytes(), "\\B")) return;
   const SqlResult<ast::ExprPtr> parsed = ParseExpression(ToParsable(*sql), TextOrigin::kInternal);
   if (!parsed.has_value()) return;

@@ -203,6 +203,11 @@ Task<kv::KvResult<bool>> RespellPatternsOfPolicies(kv::Txn* txn, CatalogUpgrade)
   co_return true;
 }
 
+template <ConversionStage Stage>
+Task<kv::KvResult<bool>> RunConversion(kv::Txn* txn, CatalogUpgrade upgrade) {
+  return ConvertDefinitions(txn, upgrade.convert, Stage);
+}
+
 struct UpgradeStep {
   Task<kv::KvResult<bool>> (*run)(kv::Txn* txn, CatalogUpgrade upgrade);
   // Every catalog of this format has had the step.
@@ -221,8 +226,12 @@ constexpr UpgradeStep kUpgradeSteps[] = {
     {.run = ScheduleGinBuilds, .leads_to = ClusterFormat::kNinth, .needs = ClusterFormat::kEighth},
     {.run = LogTablesWithRegions, .leads_to = ClusterFormat::kNinth},
     {.run = GrantCoordinationToAll, .leads_to = ClusterFormat::kNinth},
+    // The next step must see which bodies will follow the new rules.
+    {.run = RunConversion<ConversionStage::kStringBodies>, .leads_to = ClusterFormat::kNinth},
     {.run = RetireOldPatterns, .leads_to = ClusterFormat::kNinth},
     {.run = RespellPatternsOfPolicies, .leads_to = ClusterFormat::kNinth},
+    // The steps before it read definitions as text.
+    {.run = RunConversion<ConversionStage::kTrees>, .leads_to = ClusterFormat::kNinth},
 };
 
 }  // namespace
@@ -249,10 +258,11 @@ Task<kv::KvResult<ClusterFormat>> ReadStoredFormat(kv::Txn* txn) {
   co_return ClusterFormat{format};
 }
 
-Task<kv::KvResult<bool>> RaiseFormatIfBelow(ClusterFormat limit, kv::Txn* txn) {
+Task<kv::KvResult<bool>> RaiseFormatIfBelow(ClusterFormat limit, DefinitionConverter convert,
+                                            kv::Txn* txn) {
   CO_ASSIGN_OR_RETURN(const ClusterFormat stored, co_await ReadStoredFormat(txn));
   if (stored >= limit) co_return false;
-  const CatalogUpgrade upgrade{.from = stored, .to = kNewestFormat};
+  const CatalogUpgrade upgrade{.from = stored, .to = kNewestFormat, .convert = convert};
   CO_RETURN_IF_ERROR(co_await RunUpgradeSteps(txn, upgrade));
   txn->Put(kv::keys::Setting(kv::kFormat.name), std::to_string(static_cast<int64_t>(upgrade.to)));
   co_return true;

@@ -16,6 +16,7 @@
 #include "base/cluster_format.h"
 #include "kv/api/txn.h"
 #include "runtime/task.h"
+#include "sql/catalog/upgrade/old_definitions.h"
 
 namespace steno::sql {
 
@@ -26,6 +27,7 @@ struct CatalogUpgrade {
   ClusterFormat to = kNewestFormat;            // of the cluster once the transaction has committed
   // Set by a restore, whose transaction does not have the versions of the backup's keys.
   const NameFormats* restored_names = nullptr;
+  DefinitionConverter convert = nullptr;  // required
 };
 
 // Does not write steno.format. REQUIRES: upgrade.to >= upgrade.from, and >= kOldestServedFormat.
@@ -35,6 +37,7 @@ Task<kv::KvResult<bool>> RunUpgradeSteps(kv::Txn* txn, CatalogUpgrade upgrade);
 Task<kv::KvResult<ClusterFormat>> ReadStoredFormat(kv::Txn* txn);
 
 // If the stored format is below `limit`, runs the steps, sets kNewestFormat and returns true.
-Task<kv::KvResult<bool>> RaiseFormatIfBelow(ClusterFormat limit, kv::Txn* txn);
+Task<kv::KvResult<bool>> RaiseFormatIfBelow(ClusterFormat limit, DefinitionConverter convert,
+                                            kv::Txn* txn);
 
 }  // namespace steno::sql

@@ -84,8 +84,7 @@ const StoredSql* PredicateOf(const TableDescriptor& table, const IndexDescriptor
   const auto ordinal = static_cast<size_t>(table.OrdinalOf(index.predicate_column));
   const StoredSql& predicate = table.columns[ordinal].default_expr;
   // This one keeps an unfilled inverted index empty.
-  const bool is_own =
-      index.method != IndexMethodId::kBtree && predicate == StoredSql::Expression("false");
+  const bool is_own = index.method != IndexMethodId::kBtree && predicate.text() == "false";
   return is_own ? nullptr : &predicate;
 }
 

@@ -12,6 +12,7 @@
 #include "sql/catalog/objects/tablespaces.h"
 #include "sql/catalog/rows/key_versions.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/upgrade/old_definitions.h"
 #include "sql/catalog/upgrade/pattern_users.h"
 #include "sql/catalog/virtual/steno_tables.h"
 #include "sql/expr/server_view.h"
@@ -191,7 +192,7 @@ Datum DatumOfCell(TypeId type, const std::string& cell) {
 // Returns an index's column or expression as a hint writes it: without the cast of a varchar.
 std::string HintElementOf(const ColumnDescriptor& column) {
   if (!column.only_in_indexes()) return QuoteIdentifier(column.name);
-  return absl::StrReplaceAll(column.default_expr.bytes(), {{"((", "("}, {")::text)", ")"}});
+  return absl::StrReplaceAll(column.default_expr.text(), {{"((", "("}, {")::text)", ")"}});
 }
 
 // Whether an ordinary index starts with `columns`, which are written as CREATE INDEX takes them.
@@ -306,6 +307,13 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
   for (const auto& [what, remedy] : FindPatternProblems(context.snapshot)) {
     row.Set("severity", Datum::Int(2));
     row.Text("problem", what).Text("action", remedy).Text("kind", "changed_definition").Emit();
+  }
+  for (const std::string& what : FindUnconverted(context.snapshot)) {
+    row.Set("severity", Datum::Int(2));
+    row.Text("problem", "the upgrade could not convert a definition in " + what);
+    row.Text("action", "Drop the definition, and create it again.")
+        .Text("kind", "old_definition")
+        .Emit();
   }
 }
 

@@ -6,11 +6,11 @@
 #include "sql/binder/check_access.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/object_address.h"
 #include "sql/schema/routine/routines.h"
-#include "sql/schema/table/column_aliases.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -43,12 +43,12 @@ Task<SqlStatus> SetRows(const ast::PolicyStatement* statement, const TableDescri
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
     const FormatSettings& settings = *context->eval->settings;
     if (statement->visible != nullptr) {
-      ASSIGN_OR_RETURN(policy->visible, BindPolicy(*statement->visible, statement->table, *table,
-                                                   settings, context->view));
+      ASSIGN_OR_RETURN(policy->visible,
+                       BindPolicy(*statement->visible, *table, settings, context->view));
     }
     if (statement->allowed != nullptr) {
-      ASSIGN_OR_RETURN(policy->allowed, BindPolicy(*statement->allowed, statement->table, *table,
-                                                   settings, context->view));
+      ASSIGN_OR_RETURN(policy->allowed,
+                       BindPolicy(*statement->allowed, *table, settings, context->view));
     }
     return {};
   };
@@ -178,12 +178,12 @@ struct Readers {
   std::vector<std::string> names;       // "policy p on table t"
 };
 
-Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t column, bool drops,
+Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t column,
                                      SchemaContext* context) {
   Readers readers;
-  const Reference marker{Reference::Kind::kColumn, table->id, column};
+
   const auto needs = [&](const StoredSql& condition) {
-    return condition.Has(marker) || (drops && HasAliasForColumn(condition, *table, column));
+    return NamesColumnOrField(condition, table->id, column);
   };
   const auto reads = [&](const Policy& policy) {
     return needs(policy.visible) || needs(policy.allowed);
@@ -213,8 +213,7 @@ Task<SqlResult<Readers>> FindReaders(const TableDescriptor* table, uint32_t colu
 
 Task<SqlStatus> CheckNotInPolicy(const TableDescriptor* table, uint32_t column,
                                  SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Readers readers,
-                      co_await FindReaders(table, column, /*drops=*/false, context));
+  CO_ASSIGN_OR_RETURN(const Readers readers, co_await FindReaders(table, column, context));
   if (readers.names.empty()) co_return SqlStatus();
   const std::string& name = table->columns[static_cast<size_t>(table->OrdinalOf(column))].name;
   co_return errors::FeatureNotSupported("cannot alter type of a column used in a policy definition")
@@ -223,8 +222,7 @@ Task<SqlStatus> CheckNotInPolicy(const TableDescriptor* table, uint32_t column,
 
 Task<SqlStatus> DropPoliciesOver(const TableDescriptor* table, uint32_t column,
                                  ast::DropBehavior behavior, SchemaContext* context) {
-  CO_ASSIGN_OR_RETURN(const Readers readers,
-                      co_await FindReaders(table, column, /*drops=*/true, context));
+  CO_ASSIGN_OR_RETURN(const Readers readers, co_await FindReaders(table, column, context));
   if (readers.names.empty()) co_return SqlStatus();
   const std::string what = fmt::format(
       "column {} of table {}",

@@ -61,7 +61,7 @@ bool NamesAnObject(const ColumnDescriptor& column, const std::vector<Relation>& 
 
 // The copy has another OID. A literal with the same text counts too, which only refuses more.
 bool IsGeneratedFromTableOid(const ColumnDescriptor& column) {
-  return column.computed && column.default_expr.bytes().find("tableoid") != std::string::npos;
+  return column.computed && column.default_expr.text().find("tableoid") != std::string::npos;
 }
 
 class DatabaseCopy {

@@ -9,7 +9,6 @@
 #include "kv/api/keys.h"
 #include "sql/binder/check_access.h"
 #include "sql/binder/standalone.h"
-#include "sql/binder/stored/column_markers.h"
 #include "sql/binder/stored/table_oid.h"
 #include "sql/catalog/objects/not_null_constraints.h"
 #include "sql/catalog/replication/publications.h"
@@ -163,15 +162,15 @@ class PublicationChange {
                       Publication::Table* entry) const {
     const FormatSettings& settings = *context_.eval->settings;
     StoredSql text;
-    ASSIGN_OR_RETURN(const ExprPtr filter, BindCheck(*written.filter, table, settings, &text,
-                                                     &entry->filter_columns, context_.view));
+    ASSIGN_OR_RETURN(const ExprPtr filter, BindRowCondition(*written.filter, table, settings, &text,
+                                                            &entry->filter_columns, context_.view));
     const auto has_own_type = [](const Expr& e) { return IsOwnType(e.type.id); };
     if (VolatilityOf(*filter) != Volatility::kImmutable || CallsRoutines(*filter) ||
         AnyNode(*filter, has_own_type)) {
       return errors::FeatureNotSupported("invalid publication WHERE expression")
           .WithDetail("Only immutable built-in functions and built-in types are allowed.");
     }
-    entry->filter = StoredWithColumnMarkers(WithConstantTableOid(filter), table);
+    entry->filter = std::move(text);
     return {};
   }
 

@@ -205,25 +205,31 @@ class Definer {
     return {};
   }
 
+  // Replaces the source with its tree.
   SqlStatus BindBody() {
-    SqlResult<std::optional<StoredSql>> bound =
-        BindStandardBody(out_, create_.name.name, *context_.eval->settings, context_.view);
-    if (!bound.has_value() && IsNeedsLoading(bound.error())) return std::move(bound).error();
-    if (bound.has_value() && bound->has_value()) {
-      out_.body = **bound;
-    } else {
-      out_.body = AsLateBound(out_.body);
+    SqlResult<StoredSql> tree =
+        DefineStandardBody(out_, IsReturnBody(create_.body), create_.name.name,
+                           *context_.eval->settings, context_.view);
+    // Other sessions reuse the ids of temporary objects.
+    if (tree.has_value() && !context_.host->creates_temporary() &&
+        std::ranges::any_of(WithUses(*tree).uses, IsTemporary, &StoredQuery::Use::relation)) {
+      tree = errors::FeatureNotSupported(
+          "the standard body of a permanent function cannot use a temporary object");
     }
-    if (bound.has_value()) return {};
-    const SqlError error =
-        errors::FeatureNotSupported("the names in this body cannot be bound when it is created")
-            .WithDetail(bound.error().message);
+    if (tree.has_value()) {
+      out_.body = *std::move(tree);
+      out_.source.clear();
+      return {};
+    }
+    SqlError error = std::move(tree).error().At(0);
+    if (IsNeedsLoading(error) || error.sqlstate == sqlstate::kObjectNotInPrerequisiteState)
+      return error;
     // A restore must accept what a backup has.
-    if (!context_.scope.run_as_owner) return SqlError(error).WithHint("Write it as a string.");
-    context_.notice(
-        "WARNING",
-        SqlError(error).WithHint(
-            "They are resolved at each call, so give the function a SET search_path clause."));
+    if (!context_.scope.run_as_owner)
+      return std::move(error).WithHint("Write the body as a string.");
+    context_.notice("WARNING",
+                    std::move(error).WithHint(
+                        "The body is kept as a string, whose names are resolved at each call."));
     return {};
   }
 
@@ -234,9 +240,9 @@ class Definer {
       return Wrong("duplicate function body specified");
     }
     RETURN_IF_ERROR(CheckNoMarker(create_.body));
-    out_.body = StoredSql::Body(create_.body);
-    out_.source = create_.source.value_or("");
-    if (out_.plpgsql && out_.has_standard_body()) {
+    const bool is_standard = !create_.body.empty();
+    out_.source = is_standard ? StatementsOfBody(create_.body) : *create_.source;
+    if (out_.plpgsql && is_standard) {
       return Wrong("inline SQL function body only valid for language SQL");
     }
     const bool of_event = out_.result.id == kEventTriggerType;
@@ -247,18 +253,21 @@ class Definer {
       return Wrong("event trigger functions cannot have declared arguments");
     // Dumps make functions before the tables that these use.
     const auto checks = context_.eval->session->setting("check_function_bodies");
-    if (checks == "off" && !out_.has_standard_body()) return {};
+    if (checks == "off" && !is_standard) return {};
     if (!out_.plpgsql) {
       SqlStatus checked =
           CheckSqlBody(out_, create_.name.name, *context_.eval->settings, context_.view);
       if (!checked.has_value()) {
         if (IsNeedsLoading(checked.error())) return checked;
-        if (out_.has_standard_body() || checked.error().sqlstate != sqlstate::kUndefinedFunction)
+        // A dump creates the INSTEAD OF triggers of a view after the bodies that write it.
+        if (is_standard && checked.error().sqlstate == sqlstate::kObjectNotInPrerequisiteState)
+          return BindBody();
+        if (is_standard || checked.error().sqlstate != sqlstate::kUndefinedFunction)
           return Placed(std::move(checked).error());
         missing_function_ = Placed(std::move(checked).error());
         return {};
       }
-      if (!out_.has_standard_body()) return {};
+      if (!is_standard) return {};
       return BindBody();
     }
     const auto parsed = plpgsql::Parse(out_.source, SignatureOfBody(out_, create_.name.name));

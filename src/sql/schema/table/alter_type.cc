@@ -10,8 +10,7 @@
 #include "sql/binder/expr/collations.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/computed.h"
-#include "sql/binder/stored/whole_rows.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/lookups.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/rows/key_versions.h"
@@ -22,9 +21,8 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/database/publications.h"
 #include "sql/schema/index/inner_index.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/schema/table/sequence.h"
-#include "sql/schema/table/view_queries.h"
 #include "sql/types/errors.h"
 #include "sql/types/format_settings.h"
 #include "sql/types/row_codec.h"
@@ -145,14 +143,14 @@ class TypeChange {
       if (std::ranges::none_of(constraint.column_ids, [&](uint32_t id) { return Changes(id); })) {
         continue;
       }
-      ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(constraint.check_expr));
+      ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
+                       Reprinted(constraint.check_expr, before_, context_.view));
       SqlResult<ExprPtr> bound =
           BindCheck(*parsed, table_, FormatSettings::Default(), &constraint.check_expr,
                     &constraint.column_ids, context_.view);
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
       RETURN_IF_ERROR(CheckKeepsCase(**bound));
-      constraint.check_expr = StoredText(WithRowLists(*bound, table_));
     }
     return {};
   }
@@ -289,7 +287,7 @@ class TypeChange {
       const bool predicate = std::ranges::any_of(
           table_.indexes, [&](const auto& index) { return index.predicate_column == column.id; });
       ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
-                       ParseStoredExpression(column.default_expr.WithBpcharCasts()));
+                       Reprinted(column.default_expr.WithBpcharCasts(), before_, context_.view));
       if (!predicate) column.type = Type();
       SqlResult<ExprPtr> bound = BindComputation(
           *parsed, predicate ? Computation::kIndexPredicate : Computation::kIndexExpression, table_,
@@ -297,7 +295,7 @@ class TypeChange {
       // A position in the stored text tells nobody anything.
       if (!bound.has_value()) return std::move(bound).error().At(0);
       RETURN_IF_ERROR(CheckKeepsCase(**bound));
-      column.default_expr = StoredText(WithRowLists(*bound, table_));
+
       RETURN_IF_ERROR(CheckIndexesOver(table_, column));
       computed_ = true;
     }
@@ -308,7 +306,8 @@ class TypeChange {
     if (column->computed) return {};
     if (column->identity != 0) return CheckSequenceType(column->type.id);
     if (column->default_expr.empty()) return {};
-    ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(column->default_expr));
+    ASSIGN_OR_RETURN(const ast::ExprPtr parsed,
+                     Reprinted(column->default_expr, before_, context_.view));
     StoredSql text;
     SqlResult<ExprPtr> bound =
         BindDefault(*parsed, *column, FormatSettings::Default(), context_.view, &text);
@@ -337,8 +336,7 @@ Task<SqlStatus> CheckNotInView(const TableDescriptor* table, uint32_t column,
   for (const DependencyEntry& entry : entries) {
     if (entry.kind != DependencyKind::kView || entry.object_part != column) continue;
     CO_ASSIGN_OR_RETURN(const Relation view, co_await LockRelation(entry.dependent, context));
-    CO_ASSIGN_OR_RETURN(const bool reads, co_await ReadsColumn(view, table->id, column, context));
-    if (!reads) continue;
+
     co_return errors::FeatureNotSupported("cannot alter type of a column used by a view or rule")
         .WithDetail(fmt::format(
             "rule _RETURN on {} {} depends on column \"{}\"",

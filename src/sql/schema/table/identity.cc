@@ -36,7 +36,7 @@ Task<SqlStatus> AddIdentity(const AlterAction* action, TableDescriptor* table, i
   CO_ASSIGN_OR_RETURN(auto sequence, co_await SequenceFor(&definition, table, &names, context));
   CO_ASSIGN_OR_RETURN(sequence->id, co_await AllocateDescriptorIds(context->db, 1));
   column.identity = action->constraint.identity_always ? 'a' : 'd';
-  OwnSequence(&*sequence, table);
+  OwnSequence(context->format, &*sequence, table);
   co_return co_await AddSequence(*std::move(sequence), context);
 }
 

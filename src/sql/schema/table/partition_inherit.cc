@@ -7,13 +7,13 @@
 #include "sql/binder/stored/computed.h"
 #include "sql/catalog/rows/index_method.h"
 #include "sql/catalog/stored_query.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter/row_work.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/partitions.h"
 #include "sql/schema/table/table_like.h"
 #include "sql/schema/table/whole_row_users.h"
-#include "sql/stored/row_lists.h"
 #include "sql/types/errors.h"
 
 namespace steno::sql {
@@ -30,14 +30,15 @@ const ConstraintDescriptor* ConstraintOfIndex(const TableDescriptor& table,
   return found == table.constraints.end() ? nullptr : &*found;
 }
 
-// A dump has a partition's copy of its parent's whole row as a plain ROW(..), which lacks the names
-// of the columns. The two match, and the parent's text then replaces the partition's.
-std::string WithPlainRows(const StoredSql& sql) {
-  return WithWholeRowsShown(sql.bytes(), "");
+// Definitions that were written differently can say the same. A dump has a partition's copy of its
+// parent's whole row as a plain ROW(..). The parent's definition then replaces the partition's.
+bool SaysTheSame(const StoredSql& a, const StoredSql& b, const TableDescriptor& table) {
+  return a.text() == b.text() || TextWithPlainRows(a, table) == TextWithPlainRows(b, table);
 }
 
-bool DiffersOnlyInWholeRows(const StoredSql& a, const StoredSql& b) {
-  return a != b && WithPlainRows(a) == WithPlainRows(b);
+// A plain ROW(..) lacks the names of the columns, so the values may differ.
+bool DiffersOnlyInWholeRows(const StoredSql& a, const StoredSql& b, const TableDescriptor& table) {
+  return a.text() != b.text() && SaysTheSame(a, b, table);
 }
 
 // Equal for indexes of a table and its partition that hold the same.
@@ -45,7 +46,7 @@ std::string IndexSignature(const TableDescriptor& table, const IndexDescriptor& 
                            bool with_classes) {
   const auto text = [&](uint32_t id) {
     const ColumnDescriptor& column = ColumnWithId(table, id);
-    return column.hidden ? "=" + WithPlainRows(column.default_expr) : "\"" + column.name;
+    return column.hidden ? "=" + TextWithPlainRows(column.default_expr, table) : "\"" + column.name;
   };
   const ConstraintDescriptor* const key = ConstraintOfIndex(table, index);
   std::vector<std::string> parts = {fmt::format("{}{}{}", index.unique, index.nulls_not_distinct,
@@ -103,7 +104,7 @@ Task<SqlResult<bool>> TakeWholeRows(const TableDescriptor* parent, TableDescript
   const auto take = [&](uint32_t from, uint32_t to) {
     const StoredSql& wanted = ColumnWithId(*parent, from).default_expr;
     ColumnDescriptor& own = table->columns[static_cast<size_t>(table->OrdinalOf(to))];
-    if (!own.hidden || !DiffersOnlyInWholeRows(own.default_expr, wanted)) return;
+    if (!own.hidden || !DiffersOnlyInWholeRows(own.default_expr, wanted, *table)) return;
     own.default_expr = wanted;
     changed = true;
   };
@@ -260,7 +261,7 @@ class Heir {
       co_return co_await LinkReference(wanted.referenced_table);
     }
     wanted.oid = own->oid;
-    if (DiffersOnlyInWholeRows(own->check_expr, wanted.check_expr)) {
+    if (DiffersOnlyInWholeRows(own->check_expr, wanted.check_expr, table_)) {
       OpenTable(table_, &context_).changed_checks.insert(own->oid);
     } else {
       wanted.validated |= own->validated;
@@ -279,7 +280,7 @@ class Heir {
       same.inherited_from = wanted->inherited_from;
       if (!is_check) same.name = wanted->name;
       if (is_check) same.column_ids = wanted->column_ids;
-      if (DiffersOnlyInWholeRows(own.check_expr, wanted->check_expr))
+      if (SaysTheSame(own.check_expr, wanted->check_expr, table_))
         same.check_expr = wanted->check_expr;
       if (own.inherited_from != 0 || same != *wanted) continue;
       wanted->name = own.name;
@@ -315,7 +316,9 @@ class Heir {
     wanted.inherited_from = from->oid;
     wanted.columns = IdsIn(table_, parent_, from->columns);
     wanted.condition = from->condition.Mapped([&](Reference* name) {
-      if (name->kind != Reference::Kind::kColumn || name->id != parent_.id) return;
+      const bool is_column =
+          name->kind == Reference::Kind::kColumn || name->kind == Reference::Kind::kColumnOrder;
+      if (!is_column || name->id != parent_.id) return;
       *name = {name->kind, table_.id, IdsIn(table_, parent_, {name->part})[0]};
     });
     if (const TriggerDescriptor* const own = CopyIn(table_.triggers, from->oid)) {

@@ -6,9 +6,10 @@
 
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/field_layout.h"
 #include "sql/catalog/temporary.h"
 #include "sql/schema/statements.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/schema/table/stored_fields.h"
 #include "sql/types/errors.h"
 
@@ -42,6 +43,17 @@ bool KeepsValues(const TypeDescriptor& before, const TypeDescriptor& now,
          });
 }
 
+// Whether the fields that stay have their types. A stored tree follows all other changes.
+bool KeepsFieldTypes(const TypeDescriptor& before, const TypeDescriptor& now) {
+  for (size_t i = 0; i < before.fields.size(); ++i) {
+    for (size_t j = 0; j < now.fields.size(); ++j) {
+      if (FieldIdAt(before, i) == FieldIdAt(now, j) && before.fields[i].type != now.fields[j].type)
+        return false;
+    }
+  }
+  return true;
+}
+
 Task<SqlStatus> CheckUsersOf(TypePtr before, TypePtr now, Relation relation,
                              SchemaContext* context) {
   const bool keeps_values = KeepsValues(*before, *now, relation);
@@ -54,6 +66,9 @@ Task<SqlStatus> CheckUsersOf(TypePtr before, TypePtr now, Relation relation,
     const bool is_view = user.kind == DependencyKind::kView;
     if (user.kind == DependencyKind::kSignature || (is_view ? keeps_names : keeps_values)) continue;
     CO_ASSIGN_OR_RETURN(const Relation other, co_await LockRelation(user.dependent, context));
+    if (is_view && KeepsFieldTypes(*before, *now) &&
+        (AsView(other) != nullptr ? AsView(other)->query : AsTable(other)->query).text.is_tree())
+      continue;
     if (!is_view && user.kind != DependencyKind::kPolicy && !StoresComputedValues(user) &&
         !HasValuesOfType(other, user))
       continue;

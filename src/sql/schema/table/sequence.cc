@@ -427,7 +427,7 @@ SqlStatus CheckSequenceType(TypeId type) {
   return Invalid("identity column type must be smallint, integer, or bigint");
 }
 
-void OwnSequence(SequenceDescriptor* sequence, TableDescriptor* table) {
+void OwnSequence(ClusterFormat format, SequenceDescriptor* sequence, TableDescriptor* table) {
   sequence->owner_table = table->id;
   sequence->tablespace = table->tablespace;
   const auto ordinal = static_cast<size_t>(table->OrdinalOf(sequence->owner_column));
@@ -435,7 +435,8 @@ void OwnSequence(SequenceDescriptor* sequence, TableDescriptor* table) {
   if (sequence->identity) {
     column.identity_sequence = sequence->id;
   } else {
-    column.default_expr = NextValueOf(sequence->id);
+    column.default_expr =
+        format >= ClusterFormat::kNinth ? NextValueTreeOf(sequence->id) : NextValueOf(sequence->id);
   }
 }
 

@@ -41,6 +41,6 @@ Task<SqlResult<std::optional<SequenceDescriptor>>> SequenceFor(const ast::Column
                                                                std::vector<std::string>* names,
                                                                SchemaContext* context);
 // Makes the owner column take its values from the sequence. Both have their ids.
-void OwnSequence(SequenceDescriptor* sequence, TableDescriptor* table);
+void OwnSequence(ClusterFormat format, SequenceDescriptor* sequence, TableDescriptor* table);
 
 }  // namespace steno::sql

@@ -17,7 +17,7 @@
 #include "sql/expr/routine_calls.h"
 #include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/types/errors.h"
 #include "sql/types/values.h"
 

@@ -7,7 +7,7 @@
 #include "sql/binder/change/view_target.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
-#include "sql/binder/upgrade/parse_stored.h"
+#include "sql/binder/stored/open.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
@@ -372,7 +372,7 @@ Task<SqlResult<int64_t>> PopulateFromStored(StoredQuery query, DescriptorId tabl
                                             DescriptorId owner, SchemaContext* context) {
   ast::SelectStatement source;
   std::function<SqlStatus()> bind = [&]() -> SqlStatus {
-    ASSIGN_OR_RETURN(source.query, ParseStoredQuery(query, context->view));
+    ASSIGN_OR_RETURN(source.query, OpenQuery(query, context->view));
     return {};
   };
   SqlStatus bound = co_await BindNames(std::move(bind), context);

@@ -5,13 +5,11 @@
 #include <utility>
 #include <vector>
 
-#include "sql/binder/standalone.h"
-#include "sql/binder/upgrade/parse_stored.h"
 #include "sql/catalog/stored_query.h"
-#include "sql/parser/parser.h"
+#include "sql/catalog/trees/own_columns.h"
 #include "sql/schema/alter/row_work.h"
 #include "sql/schema/alter_table.h"
-#include "sql/stored/row_lists.h"
+#include "sql/schema/table/column_users.h"
 
 namespace steno::sql {
 namespace {
@@ -21,38 +19,30 @@ struct WholeRowChanges {
   bool has_index = false;
 };
 
-WholeRowChanges ChangeWholeRows(const ColumnDescriptor& column, bool adds, TableDescriptor* table) {
-  const auto change_list = [&](RowList* list) {
-    std::string text = QuoteIdentifier(column.name);
-    if (list->row != RowList::Row::kOfTable) {
-      text = std::string(list->name()) + "." +
-             ToMarker({Reference::Kind::kColumn, table->id, column.id});
-    }
-    std::erase(list->columns, text);
-    if (adds) list->columns.push_back(std::move(text));
-  };
-  const auto change = [&](StoredSql* sql) {
-    if (!sql->Find(Reference::Kind::kWholeRow).has_value()) return false;
-    *sql = WithRowListsChanged(*sql, change_list);
+// A stored tree's whole row has the columns that the table has. Text lists them.
+SqlResult<WholeRowChanges> FindWholeRows(TableDescriptor* table, const SchemaContext& context) {
+  bool has_text = false;
+  const auto has_row = [&has_text](const StoredSql& sql) {
+    if (!sql.Find(Reference::Kind::kWholeRow).has_value()) return false;
+    has_text = has_text || !sql.is_tree();
     return true;
   };
   WholeRowChanges changes;
-  for (TriggerDescriptor& trigger : table->triggers) change(&trigger.condition);
+  for (const TriggerDescriptor& trigger : table->triggers) has_row(trigger.condition);
   for (ConstraintDescriptor& check : table->constraints) {
-    if (change(&check.check_expr)) changes.checks.push_back(&check);
+    if (has_row(check.check_expr)) changes.checks.push_back(&check);
   }
-  for (ColumnDescriptor& computed : table->columns) {
-    if (computed.only_in_indexes() && change(&computed.default_expr)) changes.has_index = true;
+  for (const ColumnDescriptor& computed : table->columns) {
+    if (computed.only_in_indexes() && has_row(computed.default_expr)) changes.has_index = true;
   }
+  if (has_text) return OldTextIsInTheWay(std::make_shared<const TableDescriptor>(*table), context);
   return changes;
 }
 
 }  // namespace
 
 Task<SqlStatus> AddToWholeRows(TableDescriptor* table, SchemaContext* context) {
-  const WholeRowChanges changes = ChangeWholeRows(table->columns.back(), /*adds=*/true, table);
-  if (changes.checks.empty() && !changes.has_index) co_return SqlStatus();
-  CO_RETURN_IF_ERROR(CheckNoMarker(table->columns.back().name));
+  CO_ASSIGN_OR_RETURN(const WholeRowChanges changes, FindWholeRows(table, *context));
   for (ConstraintDescriptor* const check : changes.checks)
     check->column_ids.push_back(table->columns.back().id);
   if (!changes.has_index) co_return SqlStatus();
@@ -61,21 +51,13 @@ Task<SqlStatus> AddToWholeRows(TableDescriptor* table, SchemaContext* context) {
 
 Task<SqlResult<bool>> RemoveFromWholeRows(uint32_t column_id, TableDescriptor* table,
                                           SchemaContext* context) {
-  const ColumnDescriptor column = table->columns[static_cast<size_t>(table->OrdinalOf(column_id))];
-  const WholeRowChanges changes = ChangeWholeRows(column, /*adds=*/false, table);
+  const std::string name = table->columns[static_cast<size_t>(table->OrdinalOf(column_id))].name;
+  CO_ASSIGN_OR_RETURN(const WholeRowChanges changes, FindWholeRows(table, *context));
   // A check that also names the column is dropped with it.
-  std::function<SqlStatus()> list_columns = [&]() -> SqlStatus {
-    const CatalogView::ActingAs unchecked(context->view, kRootRoleId);
-    for (ConstraintDescriptor* const check : changes.checks) {
-      ASSIGN_OR_RETURN(const ast::ExprPtr parsed, ParseStoredExpression(check->check_expr));
-      StoredSql text;
-      RETURN_IF_ERROR(BindCheck(*parsed, *table, FormatSettings::Default(), &text,
-                                &check->column_ids, context->view));
-    }
-    return {};
-  };
-  if (!changes.checks.empty())
-    CO_RETURN_IF_ERROR(co_await BindNames(std::move(list_columns), context));
+  for (ConstraintDescriptor* const check : changes.checks) {
+    if (!NamesOwnColumn(check->check_expr, name)) std::erase(check->column_ids, column_id);
+  }
+  RenameOwnColumn(name, "", table);
   co_return changes.has_index;
 }
 

@@ -1,4 +1,4 @@
-// Keeps the whole rows in a table's checks, indexes and trigger conditions (stored/row_lists.h) in
+// Keeps the whole rows in a table's checks and indexes  in
 // step with its columns.
 #pragma once
 

@@ -14,7 +14,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/alter_table.h"
-#include "sql/schema/table/field_users.h"
+#include "sql/schema/table/column_users.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/stored_fields.h"
 #include "sql/schema/table/typed_tables.h"
@@ -382,7 +382,7 @@ Task<SqlResult<std::string>> RenameField(const ast::RenameStatement* rename,
     CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
     CO_RETURN_IF_ERROR(co_await RenameInTable(rename, std::move(table), context));
   }
-  CO_RETURN_IF_ERROR(co_await RenameInFieldUsers(before, rename, context));
+  CO_RETURN_IF_ERROR(co_await CheckMayRename(before, rename->sub_name, context));
   PutChanged(std::make_shared<const TypeDescriptor>(std::move(type)), context);
   co_return std::string("ALTER TYPE");
 }

@@ -9,6 +9,7 @@
 #include "base/logging/entry.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/temporary.h"
+#include "sql/catalog/trees/tree_codec.h"
 #include "sql/parser/ast_print.h"
 #include "sql/types/errors.h"
 #include "sql/types/io.h"
@@ -341,7 +342,8 @@ void Auditor::NoteCode(const Routine& routine) {
   if (frames_.empty()) return;
   Frame& frame = frames_.back();
   if (frame.in_secret_code || !frame.examined.insert(routine.oid).second) return;
-  frame.in_secret_code = HandlesSecrets(routine.source) || HandlesSecrets(routine.body.bytes());
+  frame.in_secret_code =
+      HandlesSecrets(routine.source) || HandlesSecrets(SearchableTextOf(routine.body));
 }
 
 RedactOptions Auditor::RedactOptionsFor(bool in_secret_code) const {

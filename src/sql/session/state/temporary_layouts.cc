@@ -67,6 +67,7 @@ SqlStatus TemporaryLayouts::CheckNames(const ViewDescriptor& view, const Catalog
       if (now == type->fields.end() ||
           FieldIdAt(*type, static_cast<size_t>(now - type->fields.begin())) ==
               FieldIdAt(*first, i) ||
+          seen.query.is_tree() ||
           seen.query.bytes().find(")." + QuoteIdentifier(name)) == std::string::npos) {
         continue;
       }

@@ -13,6 +13,7 @@
 #include "kv/api/keys.h"
 #include "kv/api/txn_retries.h"
 #include "sql/activity/cluster_view.h"
+#include "sql/binder/upgrade/upgrade_definition.h"
 #include "sql/catalog/catalog.h"
 #include "sql/catalog/sql_retries.h"
 #include "sql/catalog/upgrade/steps.h"
@@ -105,7 +106,7 @@ Task<kv::KvResult<bool>> WriteChanges(const std::vector<Change>* changes, kv::Tx
   for (const Change& change : *changes) {
     kv::Key key = kv::keys::Setting(change.setting->name);
     if (change.setting == &kv::kFormat) {
-      const auto raised = co_await RaiseFormatIfBelow(kNewestFormat, txn);
+      const auto raised = co_await RaiseFormatIfBelow(kNewestFormat, UpgradeDefinitions, txn);
       if (!raised.has_value()) co_return raised.error();
     } else if (change.value.has_value()) {
       txn->Put(std::move(key), *change.value);

@@ -195,6 +195,10 @@ Task<SqlResult<std::string>> RunDefinitionOf(const DdlCall* ddl, DdlEffects* eff
   context.effects = effects;
   if (atomic) context.last = false;
   if (atomic && ddl->row->events.mode == DdlEvents::Mode::kInSteps) context.alone = false;
+  // Finalizing converts all stored text, so it must conflict with DDL that stores more.
+  if (context.format < kNewestFormat && context.txn != nullptr && !host.creates_temporary()) {
+    CO_ASSIGN_OR_RETURN(context.format, co_await ReadFormatIn(context.txn));
+  }
   context.scope.usable_format = host.creates_temporary() ? kNewestFormat : context.format;
   CatalogView view(context.scope);
   view.ReadAnew();

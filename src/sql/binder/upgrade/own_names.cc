@@ -1,4 +1,4 @@
-#include "sql/binder/stored/own_names.h"
+#include "sql/binder/upgrade/own_names.h"
 
 #include <algorithm>
 #include <map>
@@ -10,7 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "sql/binder/scope.h"
-#include "sql/binder/stored/name_log.h"
+#include "sql/catalog/access/access.h"
 #include "sql/parser/parser.h"
 #include "sql/parser/tree_walk.h"
 
@@ -92,9 +92,8 @@ bool HasWord(std::string_view text, std::string_view word) {
 
 // Whether the relation's name stands for its whole row somewhere, and is that of a column, too.
 bool IsRowHidden(const std::string& text, const Relation& relation) {
-  const bool has_column = std::ranges::any_of(ColumnNumbersOf(relation), [&](uint32_t number) {
-    return ColumnName(relation, number) == NameOf(relation);
-  });
+  const bool has_column =
+      IdOf(relation) >= kFirstUserId && ColumnNumberOf(relation, NameOf(relation)) != 0;
   const std::string marker = ToMarker({Reference::Kind::kOwnName, IdOf(relation)});
   return has_column &&
          absl::StrReplaceAll(text, {{"AS " + marker, ""}, {marker + ".", ""}}).find(marker) !=

@@ -9,10 +9,12 @@
 
 namespace steno::sql {
 
-// Rewrites them; call it before the table, view or type gets the new name. Returns `owner` with its
-// own stored SQL rewritten, which the caller must store.
-Task<SqlResult<Relation>> RenameInFieldUsers(Relation owner, const ast::RenameStatement* statement,
-                                             SchemaContext* context);
+// Stored trees follow a rename, but the text of an older catalog does not: 55000 if such text may
+// name the column or field.
+Task<SqlStatus> CheckMayRename(Relation owner, std::string name, SchemaContext* context);
+
+// The error for a change that old text in `user` would not follow.
+SqlError OldTextIsInTheWay(const Relation& user, const SchemaContext& context);
 
 // Whether the dependent is an index, a partition key or a column, whose stored values would no
 // longer match an expression over the changed type.
@@ -21,7 +23,7 @@ inline bool StoresComputedValues(const DependencyEntry& entry) {
          entry.kind == DependencyKind::kColumnType;
 }
 
-// 0A000 if stored SQL takes the field, which is about to be dropped or to change its type.
+// 0A000 if a definition takes the field, which is about to be dropped or to change its type.
 Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field, bool drops,
                                    SchemaContext* context);
 
@@ -30,11 +32,10 @@ Task<SqlStatus> CheckFieldIsUnused(const TypeDescriptor* type, std::string field
 Task<SqlStatus> CheckColumnIsNoUsedField(TablePtr table, std::string column, std::string verb,
                                          const char* code, SchemaContext* context);
 
-// Returns the views, policies and bodies in which dropping a column or field of `owner` would move
-// an alias of a function's columns. The catalog has no such entries, and these name no object.
-Task<SqlResult<std::vector<DependencyEntry>>> UsersOfShiftedAliases(Relation owner,
-                                                                    std::string field,
-                                                                    SchemaContext* context);
+// Returns the views, policies and functions that take the field. The catalog has no such entries,
+// and these name no object.
+Task<SqlResult<std::vector<DependencyEntry>>> QueriesOverField(TypePtr type, std::string field,
+                                                               SchemaContext* context);
 
 // 0A000 if a RETURN or BEGIN ATOMIC body uses the column, which is about to change its type.
 Task<SqlStatus> CheckColumnIsNotInBody(const TableDescriptor* table, std::string column,

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/schema/access/privileges.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/not_null_names.h"
 #include "sql/schema/table/partitions.h"
@@ -280,6 +281,40 @@ Task<SqlResult<std::vector<SequenceDescriptor>>> SequencesOfColumns(
   co_return sequences;
 }
 
+// Whether a default or a check may have a regclass constant for the table, or for a sequence of it.
+bool MayNameItself(const TableDescriptor& table) {
+  const auto may_name = [&table](const StoredSql& sql) {
+    const std::string text = sql.text();
+    return text.find("regclass") != std::string::npos && text.find(table.name) != std::string::npos;
+  };
+  return std::ranges::any_of(table.columns, may_name, &ColumnDescriptor::default_expr) ||
+         std::ranges::any_of(table.constraints, may_name, &ConstraintDescriptor::check_expr);
+}
+
+// Binds the defaults and checks again, now that the table has an id that they can store.
+Task<SqlStatus> BindOwnName(const ast::CreateTableStatement* create, std::vector<Pattern>* patterns,
+                            TableDescriptor draft, DescriptorId id, SchemaContext* context) {
+  const ScopedView with_table(context);
+  TableBuilder builder(*create, patterns, &draft);
+  std::function<SqlStatus()> columns = [&] { return builder.Columns(*context); };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(columns), context));
+  CO_RETURN_IF_ERROR(builder.CollectKeys());
+  std::function<SqlStatus()> checks = [&] { return builder.Checks(*context); };
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(checks), context));
+  CO_ASSIGN_OR_RETURN(TableDescriptor table, co_await LockTable(id, context));
+  for (ColumnDescriptor& column : table.columns) {
+    const ColumnDescriptor* const again = column.hidden ? nullptr : draft.FindColumn(column.name);
+    if (again != nullptr && !again->default_expr.empty()) column.default_expr = again->default_expr;
+  }
+  for (ConstraintDescriptor& check : table.constraints) {
+    const auto again =
+        std::ranges::find(draft.constraints, check.name, &ConstraintDescriptor::name);
+    if (again != draft.constraints.end()) check.check_expr = again->check_expr;
+  }
+  PutTable(std::move(table), context);
+  co_return SqlStatus();
+}
+
 // Returns the table's id; 0 if the name is taken and that is no error.
 Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
                                         SchemaContext* context) {
@@ -306,6 +341,7 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
     table.of_type = type->id;
     patterns.push_back(PatternOf(*type));
   }
+  const TableDescriptor empty = table;
   TableBuilder builder(*create, &patterns, &table);
   std::function<SqlStatus()> columns = [&]() -> SqlStatus {
     RETURN_IF_ERROR(builder.Columns(*context));
@@ -319,15 +355,13 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   CO_RETURN_IF_ERROR(bound);
   std::vector<std::string> names = {table.name};
   CO_ASSIGN_OR_RETURN(auto sequences, co_await SequencesOfColumns(create, &table, &names, context));
-  SqlStatus keyed = co_await AddKeys(&builder, &table, &names, context);
-  CO_RETURN_IF_ERROR(keyed);
+  CO_RETURN_IF_ERROR(co_await AddKeys(&builder, &table, &names, context));
   for (const Pattern& pattern : patterns) {
     CO_RETURN_IF_ERROR(co_await CopyIndexes(&pattern, &table, &names, context));
     CO_RETURN_IF_ERROR(co_await CopyIdentities(&pattern, &table, &names, &sequences, context));
   }
   CO_RETURN_IF_ERROR(co_await SetTableOptions(&create->storage, &table, context));
-  SqlStatus numbered = co_await GiveIds(&table, &sequences, context);
-  CO_RETURN_IF_ERROR(numbered);
+  CO_RETURN_IF_ERROR(co_await GiveIds(&table, &sequences, context));
   CO_RETURN_IF_ERROR(CheckPartitionedKeys(table));
   for (const Key& key : builder.references) {
     auto added = co_await AddForeignKey(key.constraint, key.columns, &table, context);
@@ -343,8 +377,9 @@ Task<SqlResult<DescriptorId>> MakeTable(const ast::CreateTableStatement* create,
   }
   if (context->host->creates_temporary()) context->host->SetOnCommit(table.id, create->on_commit);
   const DescriptorId id = table.id;
-  SqlStatus put = co_await PutAll(std::move(table), std::move(sequences), context);
-  CO_RETURN_IF_ERROR(put);
+  CO_RETURN_IF_ERROR(co_await PutAll(table, std::move(sequences), context));
+  if (!MayNameItself(table)) co_return id;
+  CO_RETURN_IF_ERROR(co_await BindOwnName(create, &patterns, empty, id, context));
   co_return id;
 }
 

@@ -8,6 +8,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/define_view.h"
 #include "sql/binder/stored/open.h"
+#include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
 #include "sql/catalog/temporary.h"
@@ -15,6 +16,7 @@
 #include "sql/parser/parser.h"
 #include "sql/schema/access/privileges.h"
 #include "sql/schema/database/streaming.h"
+#include "sql/schema/scoped_view.h"
 #include "sql/schema/table/table_options.h"
 #include "sql/schema/tablespace/resolve.h"
 #include "sql/types/errors.h"
@@ -236,6 +238,33 @@ Task<SqlStatus> CheckMayUseDomains(const ast::Query* query, SchemaContext* conte
   co_return co_await CheckMayUse(std::move(domains), context);
 }
 
+// A view is updatable only if its source is, which has just been replaced.
+Task<SqlStatus> UpdateViewsOver(DescriptorId source, SchemaContext* context) {
+  std::vector<DescriptorId> changed = {source};
+  for (size_t i = 0; i < changed.size(); ++i) {
+    CO_ASSIGN_OR_RETURN(const auto entries, co_await DependentsOf(context->txn, changed[i]));
+    for (const DependencyEntry& entry : entries) {
+      if (entry.kind != DependencyKind::kView) continue;
+      CO_ASSIGN_OR_RETURN(const Relation user, co_await LockRelation(entry.dependent, context));
+      if (AsView(user) == nullptr) continue;
+      ViewDescriptor view = *AsView(user);
+      ScopedView catalog(context);
+      const CatalogView::ActingAs unchecked(catalog.get(), kRootRoleId);
+      std::function<SqlStatus()> inspect = [&]() -> SqlStatus {
+        const auto target = InspectViewTarget(view, *context->eval->settings, context->view);
+        if (!target.has_value() && IsNeedsLoading(target.error())) return target.error();
+        view.updatable = target.has_value();
+        return {};
+      };
+      CO_RETURN_IF_ERROR(co_await BindNames(std::move(inspect), context));
+      if (view.updatable == AsView(user)->updatable) continue;
+      changed.push_back(view.id);
+      PutChanged(std::make_shared<const ViewDescriptor>(std::move(view)), context);
+    }
+  }
+  co_return SqlStatus();
+}
+
 }  // namespace
 
 Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
@@ -272,11 +301,11 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
       co_return errors::WrongObjectType(view.name, "a view");
     }
     CO_ASSIGN_OR_RETURN(const Relation before, co_await LockRelation(taken->id, context));
-    SqlStatus allowed = co_await CheckMayChange(before, 0, context);
-    CO_RETURN_IF_ERROR(allowed);
+    CO_RETURN_IF_ERROR(co_await CheckMayChange(before, 0, context));
     view.owner = OwnerOf(before);
     CO_RETURN_IF_ERROR(CheckReplacement(*AsView(before), view.columns));
     Inherit(*AsView(before), &view);
+    view.updatable = AsView(before)->updatable;
     if (UsesItself(view)) {
       co_return errors::Make(
           sqlstate::kInvalidObjectDefinition,
@@ -293,15 +322,17 @@ Task<SqlResult<std::string>> CreateView(const ast::CreateViewStatement* create,
                "WITH CHECK OPTION is supported only on automatically updatable views")
         .WithHint(target.error().detail);
   };
-  SqlStatus seen = co_await BindNames(std::move(see), context);
-  CO_RETURN_IF_ERROR(seen);
+  const bool was_updatable = view.updatable;
+  CO_RETURN_IF_ERROR(co_await BindNames(std::move(see), context));
   const auto made = std::make_shared<const ViewDescriptor>(std::move(view));
   PutChanged(made, context);
   SqlStatus given = co_await (taken.has_value() ? CheckMayUse(AskedTypesOf(made), context)
                                                 : PutNewAccess(made, context));
   CO_RETURN_IF_ERROR(given);
-  SqlStatus noted = co_await StoreSecurityOptions(made->id, create, context);
-  CO_RETURN_IF_ERROR(noted);
+  CO_RETURN_IF_ERROR(co_await StoreSecurityOptions(made->id, create, context));
+  if (taken.has_value() && made->updatable != was_updatable) {
+    CO_RETURN_IF_ERROR(co_await UpdateViewsOver(made->id, context));
+  }
   co_return std::string("CREATE VIEW");
 }
 

@@ -35,7 +35,7 @@ class TreeCodecRunner final : public datadriven::Runner {
   }
 };
 
-STENO_REGISTER_DATA_TESTS(TreeCodec, "trees/testdata", TreeCodecRunner);
+STENO_REGISTER_DATA_TESTS(TreeCodec, "testdata/trees", TreeCodecRunner);
 
 TEST(TreeCodecTest, RefusesEachTruncatedTree) {
   const SqlResult<StoredSql> stored =

@@ -37,7 +37,8 @@ CREATE TABLE others PARTITION OF parts DEFAULT;
 CREATE INDEX ON parts (name_in(t));
 INSERT INTO parts VALUES ('Mrs Lee'), ('Mr Lee');
 CREATE TABLE notes (t text CHECK (t ~ '\bMr'));
-CREATE VIEW old_syntax AS SELECT 'a cat' ~ '\bcat\b' AS word, substring('abc', '2', '1') AS letter
+CREATE TABLE old_syntax (word bool DEFAULT 'a cat' ~ '\bcat\b',
+                         letter text DEFAULT substring('abc', '2', '1'))
 """
 PROBLEMS = ("SELECT string_agg(p, ', ' ORDER BY p) FROM (SELECT split_part(problem, ' of public', 1) AS p "
             "FROM steno.problems WHERE problem LIKE '%regular expression%') AS listed")
@@ -110,7 +111,7 @@ class PatternUpgradeTest(unittest.TestCase):
         self.check_fails(node, "23505", "INSERT INTO guests VALUES (4, 'Mr Lee')")
         self.check_fails(node, "23514", "INSERT INTO guests VALUES (4, 'xMr Li')")
         self.assertEqual("2", node.sql(f"SELECT count(*) FROM parts WHERE {NAME} = 'Lee'"))
-        self.assertEqual("t|b", node.sql("TABLE old_syntax"))
+        self.assertEqual("t|b", node.sql("INSERT INTO old_syntax DEFAULT VALUES RETURNING *"))
 
     def check_conflicts_wait_for_the_user(self, node: c.Node) -> None:
         # Otherwise a dump would lack it.
@@ -142,8 +143,9 @@ class PatternUpgradeTest(unittest.TestCase):
         self.assertEqual("", node.sql("CHECK DATABASE"))
 
     def check_dumps_as_today(self, node: c.Node) -> None:
-        view = node.sql("SELECT pg_get_viewdef('old_syntax')")
-        self.assertEqual("t|b", node.sql(f"CREATE VIEW copied AS {view} TABLE copied"))
+        defaults = node.sql("""SELECT string_agg(pg_get_expr(adbin, adrelid), ', ' ORDER BY adnum)
+                               FROM pg_attrdef WHERE adrelid = 'old_syntax'::regclass""")
+        self.assertEqual("t|b", node.sql(f"SELECT {defaults}"))
         self.assertIn(r"\yO''Lee\y", node.sql("SELECT qual FROM pg_policies WHERE policyname = 'of_word'"))
         check = node.sql("SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'is_word'")
         node.sql(f"CREATE TABLE words (t text {check}); CREATE TABLE alike (LIKE guests INCLUDING ALL)")

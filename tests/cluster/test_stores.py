@@ -184,7 +184,7 @@ class StoresTest(unittest.TestCase):
         self.node.environment["STENO_REGION"] = "eu"
         self.start()
         self.node.sql("""
-            CREATE FUNCTION to_bin(int) RETURNS text IMMUTABLE RETURN 'own';
+            CREATE FUNCTION to_bin(int) RETURNS text IMMUTABLE LANGUAGE sql AS $$ SELECT 'own' $$;
             CREATE DOMAIN money AS int;
             CREATE FUNCTION called(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT to_bin($1)';
             CREATE FUNCTION typed(int) RETURNS text IMMUTABLE LANGUAGE plpgsql
@@ -206,6 +206,27 @@ class StoresTest(unittest.TestCase):
         self.assertEqual("2", self.node.sql(query.format("", condition)))
         self.assertEqual("own", self.node.sql("INSERT INTO keyed VALUES (3) RETURNING direct"))
         self.assertEqual("", self.node.sql("CHECK DATABASE"))
+
+    def test_ddl_that_needs_a_tree_waits_for_finalizing(self) -> None:
+        self.unpack("format8.tar.xz")
+        self.node.environment["STENO_REGION"] = "eu"
+        self.start()
+        sql = self.node.sql
+        sql("CREATE TABLE early (n serial, a int CHECK (a > 0), b int GENERATED ALWAYS AS (a + 1) STORED)")
+        waiting = ("CREATE VIEW late AS SELECT a FROM early",
+                   "CREATE FUNCTION late() RETURNS int RETURN 1",
+                   "CREATE POLICY late ON early USING (a IN (SELECT 1))",
+                   "ALTER TABLE early RENAME a TO c")
+        for ddl in waiting:
+            with self.subTest(ddl), self.assertRaisesRegex(c.SqlError, "55000"):
+                sql(ddl)
+        steno(self.node, "cluster", "finalize")
+        self.assertEqual("", sql("SELECT problem FROM steno.problems WHERE kind = 'old_definition'"))
+        for ddl in waiting:
+            sql(ddl)
+        self.assertEqual("1|2|3", sql("INSERT INTO early (c) VALUES (2) RETURNING *"))
+        with self.assertRaisesRegex(c.SqlError, "23514"):
+            sql("INSERT INTO early (c) VALUES (0)")
 
     def test_the_next_start_finishes_a_migration_that_was_killed(self) -> None:
         def has_migrated() -> bool:

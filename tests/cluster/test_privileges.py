@@ -78,13 +78,13 @@ class PrivilegesTest(unittest.TestCase):
         first, silent = cluster.nodes[0], cluster.nodes[2]
         first.sql("CREATE USER ann")
         client = self.enterContext(c.Client(Ann(silent)))
-        self.assertEqual("", client.run("PREPARE nap AS SELECT pg_sleep(0); EXECUTE nap"))
+        self.assertEqual("", client.run("PREPARE take AS SELECT pg_advisory_xact_lock(1); EXECUTE take"))
         silent.pause()
         try:
             # Once it counts as dead, no announcement is left in its socket.
             c.wait_until(lambda: not cluster.whole(), 60, "the node is missed")
-            first.sql("REVOKE EXECUTE ON FUNCTION pg_sleep(float8) FROM public")
-            client.send("EXECUTE nap")
+            first.sql("REVOKE EXECUTE ON FUNCTION pg_advisory_xact_lock(int8) FROM public")
+            client.send("EXECUTE take")
         finally:
             silent.resume()
         self.assertRegex(client.process.stdout.readline(), "42501|57P03")

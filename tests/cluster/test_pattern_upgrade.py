@@ -202,6 +202,10 @@ class PatternUpgradeTest(unittest.TestCase):
         self.assertIn("by_written", node.sql(f"SET enable_seqscan = off; EXPLAIN {query}"))
         self.assertEqual("1", node.sql(f"SET enable_seqscan = off; {query}"))
         self.assertEqual("", node.sql("CHECK DATABASE"))
+        # Printed, an old definition still ignores the collation of the column.
+        keys = node.sql("SELECT pg_get_expr(indexprs, indrelid) FROM pg_index "
+                        "WHERE indexrelid = 'unchanged'::regclass")
+        self.assertEqual("é|é|text|É", node.sql(f"SELECT {keys}, lower(c) FROM people"))
 
 
 if __name__ == "__main__":

@@ -179,20 +179,41 @@ bool IsWrittenAsText(const BindContext& context) {
          context.view->scope().usable_format < ClusterFormat::kNinth;
 }
 
+// Only the printer sees this COLLATE "default": the argument keeps its type and its rules.
+void ShowDefaultCollation(ExprPtr* arg) {
+  auto shown = std::make_shared<Expr>(
+      *MakeCollate(*arg, kDefaultCollationOid, CollationOf((*arg)->type.id), (*arg)->position));
+  shown->implicit = true;
+  *arg = std::move(shown);
+}
+
+// Old text ignores even a written "C" for a pattern, but its dump would not.
+void ShowDefaultCollationOfPattern(ExprList* args) {
+  bool is_first = true;
+  for (ExprPtr& arg : *args) {
+    if (!IsCollatable(arg->type.id)) continue;
+    if (std::exchange(is_first, false) || FindCollate(*arg) != nullptr) ShowDefaultCollation(&arg);
+  }
+}
+
 }  // namespace
 
 SqlStatus ApplyDeclaredRules(BindContext& context, const ast::FunctionCall* written,
                              ExprList* args) {
-  if (context.mode.in_stored_text || written == nullptr || written->args.size() != args->size())
-    return {};
+  if (written == nullptr || written->args.size() != args->size()) return {};
+  if (context.mode.in_stored_text && context.log == nullptr) return {};
   ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
   if (!place.has_value()) return {};
+  if (context.mode.in_stored_text) {
+    ShowDefaultCollation(&(*args)[*place]);
+    return {};
+  }
   ASSIGN_OR_RETURN(const bool is_ignored, IgnoresDeclaredC(context));
   if (is_ignored) return {};
   ExprPtr& arg = (*args)[*place];
   auto collated =
       std::make_shared<Expr>(*MakeCollate(arg, kCCollationOid, kCCollation, arg->position));
-  collated->implicit = !context.mode.prints();
+  collated->implicit = !context.mode.prints() || context.log != nullptr;
   arg = std::move(collated);
   return {};
 }
@@ -208,10 +229,14 @@ SqlStatus ApplyRulesOfPattern(BindContext& context, const FunctionDef& function,
         database.letters == kCCollation)
       return {};
   }
-  if (context.mode.in_stored_text) return {};
+  if (context.mode.in_stored_text && context.log == nullptr) return {};
   ASSIGN_OR_RETURN(const std::optional<size_t> place, FindDeclaredC(context, *args));
   if (rules != kCCollation && !place.has_value()) return {};
   const bool may_differ = PatternMayDiffer(function, *args);
+  if (context.mode.in_stored_text) {
+    if (may_differ) ShowDefaultCollationOfPattern(args);
+    return {};
+  }
   if (!IsWrittenAsText(context)) {
     ASSIGN_OR_RETURN(const bool is_ignored, IgnoresDeclaredC(context));
     if (!is_ignored && !context.mode.prints() && (may_differ || is_ilike))

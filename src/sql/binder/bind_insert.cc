@@ -280,7 +280,9 @@ class InsertBinder {
       ASSIGN_OR_RETURN(std::vector<ExprBinder::NamedField> fields,
                        star ? binder->BindRecordFields(ast::As<ast::ColumnRef>(*expr))
                             : binder->BindAllFields(ast::As<ast::Indirection>(*expr)));
+      if (context_.log != nullptr) context_.log->expanded.erase(expr.get());
       for (ExprBinder::NamedField& field : fields) {
+        if (context_.log != nullptr) context_.log->expanded[expr.get()].push_back(field.value);
         cells.push_back({expr.get(), std::move(field.value)});
       }
       if (fields.empty()) cells.push_back({expr.get(), nullptr});

@@ -649,6 +649,7 @@ SqlResult<std::vector<LogicalAssignment>> BindAssignments(BindContext* context, 
       }
       if (is_row && std::ranges::any_of(row->fields, [](const auto& f) { return IsStar(*f); })) {
         ASSIGN_OR_RETURN(values, binder->BindFields(*std::exchange(row, nullptr)));
+        if (context->log != nullptr) context->log->expanded[assignment.value.get()] = values;
       }
       if (is_row &&
           (row != nullptr ? row->fields.size() : values.size()) != assignment.columns.size()) {

@@ -2,7 +2,6 @@
 #include <set>
 #include <utility>
 
-#include "base/scoped_value.h"
 #include "sql/binder/coerce.h"
 #include "sql/binder/expr/branch_guard.h"
 #include "sql/binder/expr/collations.h"
@@ -19,6 +18,7 @@
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/lookups.h"
 #include "sql/binder/stored/new_syntax.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/binder/stored/relation_constant.h"
 #include "sql/binder/upgrade/old_patterns.h"
 #include "sql/binder/upgrade/stored_names.h"
@@ -282,17 +282,19 @@ SqlResult<ExprPtr> ExprBinder::BindCallOnRow(const ast::ColumnRef& e) {
   row->position = e.position;
   row->resolved = e.resolved;
   const ast::Resolution& of_row = row->resolved;
-  ast::FunctionCall call;
+  const auto made_call = std::make_shared<ast::FunctionCall>();
+  if (context_.log != nullptr) context_.log->made.push_back(made_call);
+  ast::FunctionCall& call = *made_call;
   call.name = {e.names[1]};
   call.args.emplace_back().value = std::move(row);
   call.position = e.position;
   call.is_stored = e.is_stored;
   call.resolved = e.resolved;
-  // The log must not point to these nodes.
-  const ScopedValue unlogged(&context_.log, static_cast<QueryLog*>(nullptr));
   // It is never a cast, so that t.name does not turn a row into a string.
   const bool names_type = TypeByName(e.names[1]).has_value();
   SqlResult<ExprPtr> bound = names_type ? BindRoutineCall(call) : BindCall(call);
+  if (context_.log != nullptr && bound.has_value() && *bound != nullptr)
+    bound = context_.log->Note(call, *bound, *pending_);
   if (ResolutionLog* const log = context_.resolutions) {
     const ast::Resolution mark;
     log->Note(mark, {{Reference::Kind::kCallOnRow}});

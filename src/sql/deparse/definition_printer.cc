@@ -157,19 +157,20 @@ void DefinitionPrinter::Insert(const ast::InsertStatement& insert) {
     out_ += ' ';
   }
   if (!OverridingWords(insert).empty()) Add(OverridingWords(insert), " ");
-  insert.source == nullptr ? Add("DEFAULT VALUES") : InsertSource(*insert.source);
+  insert.source == nullptr ? Add("DEFAULT VALUES") : InsertSource(insert);
   if (insert.on_conflict.has_value()) Conflict(*insert.on_conflict);
   Returning(insert);
 }
 
-void DefinitionPrinter::InsertSource(const ast::Query& source) {
+void DefinitionPrinter::InsertSource(const ast::InsertStatement& insert) {
+  const ast::Query& source = *insert.source;
   const ast::Values* const values = PlainRowsOf(source);
   if (values == nullptr) return Query(source, {.shown = false, .leaves_open = true});
   const bool single = values->rows.size() == 1;
   single ? Clause("VALUES ", 2) : Add("VALUES ");
   for (const ast::ExprList& row : values->rows) {
     if (&row != &values->rows[0]) out_ += ", ";
-    AssignedRow(row, single ? ", " : ",");
+    InsertedRow(insert, row, single ? ", " : ",");
   }
 }
 
@@ -255,7 +256,7 @@ void DefinitionPrinter::When(const ast::MergeWhen& when, bool has_by_source) {
   if (!OverridingWords(insert).empty()) Add(" ", OverridingWords(insert));
   if (insert.source == nullptr) return Add(" DEFAULT VALUES");
   Clause(" VALUES ", 4);
-  AssignedRow(ast::As<ast::Values>(*insert.source->body).rows[0], ", ");
+  InsertedRow(insert, ast::As<ast::Values>(*insert.source->body).rows[0], ", ");
 }
 
 void DefinitionPrinter::Where(const ast::ExprPtr& condition) {
@@ -276,15 +277,16 @@ void DefinitionPrinter::Set(const std::vector<ast::Assignment>& set) {
       out_ += ')';
       continue;
     }
-    const ast::ExprList* const row =
-        assignment.multiple ? &ast::As<ast::RowExpr>(value).fields : nullptr;
-    // A star stands for several values, which have no nodes of their own.
-    complete_ = complete_ && (row == nullptr || row->size() == assignment.columns.size());
-    for (size_t i = 0; complete_ && i < assignment.columns.size(); ++i) {
+    const auto expanded = log_.expanded.find(&value);
+    for (size_t i = 0; i < assignment.columns.size(); ++i) {
       out_ += std::exchange(separator, ", ");
       Target(assignment.columns[i]);
       out_ += " = ";
-      Assigned(row == nullptr ? value : *(*row)[i]);
+      if (expanded != log_.expanded.end()) {
+        Assigned(expanded->second[i]);
+      } else {
+        Assigned(assignment.multiple ? *ast::As<ast::RowExpr>(value).fields[i] : value);
+      }
     }
   }
 }
@@ -313,19 +315,32 @@ void DefinitionPrinter::Target(const ast::TargetColumn& column) {
   }
 }
 
-void DefinitionPrinter::AssignedRow(const ast::ExprList& row, std::string_view separator) {
+void DefinitionPrinter::InsertedRow(const ast::InsertStatement& insert, const ast::ExprList& row,
+                                    std::string_view separator) {
+  const bool ignores_identities = insert.overriding == ast::InsertStatement::Overriding::kUserValue;
   out_ += '(';
+  std::string_view before;
   for (const ast::ExprPtr& value : row) {
-    if (value != row[0]) out_ += separator;
-    Assigned(*value);
+    if (const auto fields = log_.expanded.find(value.get()); fields != log_.expanded.end()) {
+      for (const ExprPtr& field : fields->second) {
+        out_ += std::exchange(before, separator);
+        Assigned(field);
+      }
+      continue;
+    }
+    out_ += std::exchange(before, separator);
+    // The binder does not look at a value that the default replaces.
+    ignores_identities && !log_.exprs.contains(value.get()) ? Add("DEFAULT") : Assigned(*value);
   }
   out_ += ')';
 }
 
 void DefinitionPrinter::Assigned(const ast::Expr& value) {
-  if (value.kind == ast::ExprKind::kDefault) return Add("DEFAULT");
-  const ExprPtr e = BoundOf(value);
-  log_.IsWholeRow(*e) ? PrintField(*e) : Untyped(e);
+  value.kind == ast::ExprKind::kDefault ? Add("DEFAULT") : Assigned(BoundOf(value));
+}
+
+void DefinitionPrinter::Assigned(const ExprPtr& value) {
+  log_.IsWholeRow(*value) ? PrintField(*value) : Untyped(value);
 }
 
 }  // namespace steno::sql

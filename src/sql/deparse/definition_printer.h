@@ -38,15 +38,17 @@ class DefinitionPrinter final : public QueryPrinter {
   void Delete(const ast::DeleteStatement& remove);
   void Merge(const ast::MergeStatement& merge);
   void When(const ast::MergeWhen& when, bool has_by_source);
-  void InsertSource(const ast::Query& source);
+  void InsertSource(const ast::InsertStatement& insert);
   void Conflict(const ast::OnConflict& conflict);
   void Arbiter(const ast::OnConflict::ArbiterItem& item);
   void Where(const ast::ExprPtr& condition);
   void Set(const std::vector<ast::Assignment>& set);
   void Targets(const std::vector<ast::TargetColumn>& columns);
   void Target(const ast::TargetColumn& column);
-  void AssignedRow(const ast::ExprList& row, std::string_view separator);
+  void InsertedRow(const ast::InsertStatement& insert, const ast::ExprList& row,
+                   std::string_view separator);
   void Assigned(const ast::Expr& value);
+  void Assigned(const ExprPtr& value);
 
   const BoundToPrint& bound_;
   bool in_domain_ = false;

@@ -64,10 +64,8 @@ bool UsesMembers(const Expr& e, const std::set<const ast::TableRef*>& members,
 }
 
 void ColumnAliases::Assign(const std::vector<ast::TableRefPtr>& from) {
-  // A column that FULL JOIN merges has no table, so no other may have its name.
-  std::set<std::string> merged;
-  for (const ast::TableRefPtr& ref : from) CollectFullyMerged(*ref, log_, &merged);
-  for (const ast::TableRefPtr& ref : from) Assign(*ref, merged);
+  for (const ast::TableRefPtr& ref : from) CollectFullyMerged(*ref, log_, &fully_merged_);
+  for (const ast::TableRefPtr& ref : from) Assign(*ref, fully_merged_);
 }
 
 void ColumnAliases::Assign(const ast::TableRef& ref, std::set<std::string> merged) {

@@ -33,6 +33,8 @@ class ColumnAliases {
 
   const QueryLog& log_;
   std::map<const ast::TableRef*, ast::Names> names_;
+  // A column that FULL JOIN merges has no table, so no other may have its name, also in a subquery.
+  std::set<std::string> fully_merged_;
 };
 
 }  // namespace steno::sql

@@ -7,7 +7,6 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/deparse/query_printer.h"
 #include "sql/expr/function.h"
-#include "sql/parser/ast_print.h"
 #include "sql/parser/parser.h"
 
 namespace steno::sql {
@@ -150,7 +149,7 @@ void QueryPrinter::Function(const ast::FunctionRef& ref) {
     if (single || member.columns.empty()) continue;
     for (const ast::ColumnDefinition& column : member.columns) {
       Add(&column == &member.columns[0] ? " AS (" : ", ", QuoteIdentifier(column.name), " ",
-          ToSql(column.type));
+          NameOfType(log_.defined_columns.at(&column)));
     }
     out_ += ')';
   }

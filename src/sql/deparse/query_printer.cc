@@ -111,9 +111,8 @@ void QueryPrinter::Untyped(const ExprPtr& e) {
   if (IsNullConstant(*e) && e->type.id == TypeId::kUnknown) return Add("NULL");
   if (IsConstant(*e) && e->type.id == TypeId::kUnknown) {
     // The text that was written may depend on settings, or have a label that was renamed since.
-    const auto stored = log_.literals.lower_bound({std::string(e->value.as_string()), TypeId{}});
-    if (stored != log_.literals.end() && stored->first.first == e->value.as_string())
-      return Print(*MakeConstant(Type{stored->first.second}, stored->second), false);
+    const auto typed = log_.typed_literals.find({e.get(), std::string(e->value.as_string())});
+    if (typed != log_.typed_literals.end()) return Print(*typed->second, false);
   }
   Print(*e, false);
 }
@@ -340,8 +339,8 @@ void QueryPrinter::Item(const ast::SelectItem& item, size_t i, const Heading& he
   const ExprPtr e = BoundOf(*item.expr);
   // What it is called if nobody says so; a whole row and what is computed have no name.
   std::string own = heading.shown ? "" : "?column?";
-  const bool column =
-      item.expr->kind == ast::ExprKind::kColumnRef && e->name.starts_with(kWrittenPart);
+  const bool column = item.expr->kind == ast::ExprKind::kColumnRef &&
+                      e->name.starts_with(kWrittenPart) && IsColumn(*e);
   if (column) {
     const Part& part = log_.PartOf(*e);
     own = columns_.Of(part);

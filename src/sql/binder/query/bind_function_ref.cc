@@ -14,6 +14,7 @@
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/standalone.h"
 #include "sql/binder/stored/lookups.h"
+#include "sql/binder/stored/query_log.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/field_layout.h"
 #include "sql/catalog/stored_query.h"
@@ -109,6 +110,7 @@ class FromCalls {
     Columns columns;
     for (const ast::ColumnDefinition& definition : definitions) {
       ASSIGN_OR_RETURN(const Type type, LookUpType(context_, definition.type));
+      if (context_.log != nullptr) context_.log->defined_columns[&definition] = type;
       columns.emplace_back(definition.name, DeclaredType{type});
     }
     const bool populates = name.starts_with("json") && name.find("_populate_record") != name.npos;

@@ -87,6 +87,12 @@ struct QueryLog {
   std::map<const ast::InsertStatement*, ast::Names> inserted = {};  // without a list of columns
   // The values of literals, by their types and as they were written.
   std::map<std::pair<std::string, TypeId>, Datum> literals = {};
+  // The constants that literals without a type have become. The text tells apart two literals that
+  // had the same address.
+  std::map<std::pair<const Expr*, std::string>, ExprPtr> typed_literals = {};
+  // The values of a star in the VALUES of INSERT, and of a row with a star in SET.
+  std::map<const ast::Expr*, ExprList> expanded = {};
+  std::map<const ast::ColumnDefinition*, Type> defined_columns = {};
   // Nodes that the binder has made in the place of stored ones, to which parts point.
   std::vector<std::shared_ptr<const ast::Expr>> made = {};
 

@@ -180,8 +180,11 @@ SqlResult<Datum> ReadValue(BindContext& context, const Expr& literal, Type type)
   if (!value.has_value()) return value;
   if (stored.has_value()) {
     value = types.Present(type.id, *value);
-    if (context.log != nullptr)
-      context.log->literals[{std::string(literal.value.as_string()), type.id}] = *value;
+    if (context.log != nullptr) {
+      const std::string written(literal.value.as_string());
+      context.log->literals[{written, type.id}] = *value;
+      context.log->typed_literals[{&literal, written}] = MakeConstant(Type{type.id}, *value);
+    }
   }
   if (is_noted) {
     ASSIGN_OR_RETURN(const std::string text, TextOut(type, *value));

@@ -8,6 +8,7 @@
 #include "sql/binder/change_binder.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/result_name.h"
+#include "sql/binder/routine/check_routine.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/binder/routine/variables.h"
 #include "sql/binder/stored/define_expression.h"
@@ -19,6 +20,7 @@
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/trees/own_columns.h"
 #include "sql/parser/tree_walk.h"
+#include "sql/types/evaluation_scope.h"
 
 namespace steno::sql {
 namespace {
@@ -126,11 +128,25 @@ class PresentForm : public TreeWalk<PresentForm> {
   QueryLog& log_;
 };
 
+// Only a definition that also fails in its ordinary use may be shown as it is stored. `use` binds
+// it that way.
+template <typename Result, typename Use>
+SqlStatus CheckPrintable(const Result& bound, const Use& use) {
+  if (bound.has_value()) return {};
+  if (IsNeedsLoading(bound.error())) return bound.error();
+  RETURN_IF_ERROR(use());
+  AbortStatement(errors::FeatureNotSupported("a definition has a form that cannot be printed")
+                     .WithDetail(bound.error().message));
+}
+
 SqlStatus BindQueryToPrint(BoundToPrint* out, CatalogView* view) {
-  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
-  context.will_run = false;
-  context.log = &out->log;
-  RETURN_IF_ERROR(QueryBinder(&context).BindQuery(*out->query, nullptr));
+  const auto bind = [&](QueryLog* log) {
+    BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
+    context.will_run = false;
+    context.log = log;
+    return QueryBinder(&context).BindQuery(*out->query, nullptr);
+  };
+  RETURN_IF_ERROR(CheckPrintable(bind(&out->log), [&] { return bind(nullptr); }));
   PresentForm(&out->log).Look(*out->query);
   return {};
 }
@@ -171,9 +187,13 @@ SqlResult<BoundToPrint> BindToPrint(const StoredSql& expression, const Definitio
     for (const ScopeColumn& column : binder.scope().columns())
       out.log.column_order->push_back(column.name);
   }
-  ASSIGN_OR_RETURN(const ExprPtr value, binder.BindStored(*out.alone));
+  const SqlResult<ExprPtr> value = binder.BindStored(*out.alone);
+  RETURN_IF_ERROR(CheckPrintable(value, [&] {
+    BindContext plain = ContextOfStored(view, TextMode::Purpose::kInspect);
+    return PlacedExpressionBinder(place, &plain).BindStored(*out.alone);
+  }));
   // A literal shows the type that its place gives it.
-  out.log.NoteAssigned(*out.alone, value);
+  out.log.NoteAssigned(*out.alone, *value);
   PresentForm(&out.log).Look(*out.alone);
   return out;
 }
@@ -196,7 +216,9 @@ SqlResult<BoundToPrint> BindToPrint(const Routine& routine, std::string_view nam
   out.statements = std::move(body.statements);
   for (const ParsedStatement& one : out.statements) {
     if (one.statement->kind == ast::StatementKind::kCall) return needs_call;
-    RETURN_IF_ERROR(BindStatement(*one.statement, options, view));
+    RETURN_IF_ERROR(CheckPrintable(BindStatement(*one.statement, options, view), [&] {
+      return CheckSqlBody(routine, name, FormatSettings::Default(), view);
+    }));
   }
   PresentForm form(&out.log);
   form.TakeNames();

@@ -52,6 +52,11 @@ class DefaultCollationTest(unittest.TestCase):
             self.assertIn("words_w_key", plan)
             self.assertNotIn("Sort", plan)
 
+    def test_a_column_with_c_keeps_its_plans(self):
+        self.cluster.sql("""CREATE TABLE codes (code text COLLATE "C" PRIMARY KEY);
+                            INSERT INTO codes SELECT md5(i::text) FROM generate_series(1, 2000) i""")
+        self.assertIn("Limit", self.cluster.sql("EXPLAIN SELECT min(code) FROM codes"))
+
     def test_the_shared_logs_keep_the_order_of_bytes(self):
         self.cluster.sql("SELECT steno.append('a', '1'), steno.append('B', '2')")
         self.assertEqual([["B"]], self.run_in("defaultdb", "SELECT log FROM steno.log WHERE log < 'a'"))

@@ -285,7 +285,10 @@ SqlResult<DeclaredType> UnifyTypes(BindContext& context, ExprList* exprs,
   }
   ASSIGN_OR_RETURN(Type common, std::move(found));
   ASSIGN_OR_RETURN(const Collation rules, DeriveCollation(*exprs));
-  if (rules != Collation::kDefault && IsCollatable(common.id)) {
+  // As in ApplyRules, a written COLLATE "default" overrides the others.
+  const bool overrides =
+      rules == Collation::kDefault && IsCollated(common.id) && CurrentTextRules() != TextRules();
+  if ((rules != Collation::kDefault || overrides) && IsCollatable(common.id)) {
     common.id = WithCollation(common.id, rules);
   }
   for (ExprPtr& e : *exprs) {
@@ -296,7 +299,7 @@ SqlResult<DeclaredType> UnifyTypes(BindContext& context, ExprList* exprs,
     if (out == nullptr) {
       return errors::TypesNotMatched(construct, from, common).At(position);
     }
-    e = std::move(out);
+    e = overrides ? WithRules(out, rules) : std::move(out);
     if (declared.collation == 0) declared.collation = DeclaredTypeOf(*e).collation;
   }
   declared.base = common;

@@ -19,6 +19,7 @@
 #include "sql/expr/function.h"
 #include "sql/types/extension_types.h"
 #include "sql/types/text/citext.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -44,7 +45,16 @@ SqlResult<ResolvedCall> ResolveBuiltinOperator(const BindContext& context, std::
 
 // A `name` cannot carry a collation.
 void CompareNamesAsText(Collation rules, ResolvedCall* call) {
-  if (!ComparesBytes(rules)) std::ranges::replace(call->params, TypeId::kName, TypeId::kText);
+  constexpr std::string_view kOrders[] = {"<", "<=", ">", ">="};
+  // With a name among the operands, only a written COLLATE gives the default.
+  const bool orders_by_default = rules == Collation::kDefault &&
+                                 CurrentTextRules().sorts_by_language() &&
+                                 std::ranges::count(call->params, TypeId::kName) > 0 &&
+                                 std::ranges::count(kOrders, call->function->name) > 0;
+  if (orders_by_default)
+    call->function = FindOperatorExact(call->function->name, TypeId::kText, TypeId::kText);
+  if (orders_by_default || !ComparesBytes(rules))
+    std::ranges::replace(call->params, TypeId::kName, TypeId::kText);
 }
 
 bool IsRowConstructor(const ast::Expr& e) {

@@ -13,7 +13,7 @@ AVOIDED: dict[str, str] = {
 # What Steno may refuse with 0A000 although PostgreSQL runs it, as patterns of the start of the message.
 # The manual lists each of them.
 REFUSALS = (
-    "a foreign key between columns of different collations",
+    "a foreign key between a nondeterministic collation and another one",
     "a policy with a correlated subquery cannot be applied for the owner of a view",
     "a user-defined operator over a (computed array|subquery)",
     "correlated subqueries (in ON CONFLICT|over both sides in the condition of a full join)",

@@ -287,7 +287,13 @@ SqlResult<FoundCollation> FindCollation(const ast::Names& name, CatalogView* vie
 }
 
 SqlStatus ApplyRules(Collation rules, ResolvedCall* call, ExprList* args) {
-  if (rules == Collation::kDefault) return {};
+  if (rules == Collation::kDefault) {
+    // A written COLLATE "default" overrides the other arguments, except where indexes of release
+    // 0.5 can rely on their rules.
+    if (CurrentTextRules() == TextRules()) return {};
+    for (ExprPtr& arg : *args) arg = WithRules(arg, rules);
+    return {};
+  }
   const FunctionDef& function = *call->function;
   const bool of_texts =
       std::ranges::all_of(*args, [](const ExprPtr& arg) { return IsCollatable(arg->type.id); });

@@ -14,6 +14,7 @@
 #include "sql/schema/alter_table.h"
 #include "sql/schema/table/foreign_key.h"
 #include "sql/schema/table/move_table.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -62,6 +63,44 @@ TableDescriptor InterimTable(const TableWork& work, const TableDescriptor& chang
   return table;
 }
 
+// Whether a function that is compiled for `interim` can take the rows of `changed`.
+bool HasSameFields(const TableDescriptor& interim, const TableDescriptor& changed) {
+  const auto is_text = [](TypeId id) { return id == TypeId::kText || id == TypeId::kVarchar; };
+  const auto fields_of = [&](const TableDescriptor& table) {
+    std::vector<std::pair<uint32_t, TypeId>> fields;
+    for (const ColumnDescriptor& column : table.columns) {
+      if (column.hidden || column.state != ElementState::kPublic) continue;
+      const TypeId id = column.type.id;
+      fields.emplace_back(column.id, IsInteger(id) ? TypeId::kInt8
+                                     : is_text(id) ? TypeId::kText
+                                                   : id);
+    }
+    return fields;
+  };
+  return fields_of(interim) == fields_of(changed);
+}
+
+// A function reads a row's fields by position and by the types in the catalog.
+SqlStatus CheckRoutinesFitRows(const TableWork& work, const TableDescriptor& changed) {
+  const auto passes_row = [](const StoredSql& sql) {
+    return sql.Find(Reference::Kind::kWholeRow).has_value() &&
+           sql.Find(Reference::Kind::kRoutine).has_value();
+  };
+  const auto in_index = [&](const ColumnDescriptor& column) {
+    return column.only_in_indexes() && passes_row(column.default_expr);
+  };
+  const auto in_check = [&](const ConstraintDescriptor& check) {
+    return work.IsUnproven(check) && passes_row(check.check_expr);
+  };
+  const bool passes = std::ranges::any_of(changed.columns, in_index) ||
+                      std::ranges::any_of(changed.constraints, in_check);
+  if (!passes || HasSameFields(InterimTable(work, changed), changed)) return {};
+  return errors::FeatureNotSupported(
+             "cannot convert the rows of \"" + changed.name +
+             "\" while an index or a check passes them to a user-defined function")
+      .WithHint("Drop that first, and create it in a later statement.");
+}
+
 // The last phase of WithRowWork.
 class RowWorkRun {
  public:
@@ -74,10 +113,7 @@ class RowWorkRun {
 
   Task<SqlStatus> Run() {
     for (const Open& open : tables_) {
-      if (open.work->changes_whole_rows && ConvertsByRoutine(*open.work)) {
-        co_return Unsupported(
-            "a user-defined function in USING while an index's whole row gains or loses a column");
-      }
+      if (open.changes_storage) CO_RETURN_IF_ERROR(CheckRoutinesFitRows(*open.work, open.table));
       CO_RETURN_IF_ERROR(co_await FindOwnKeys(&open));
       CO_RETURN_IF_ERROR(co_await FindKeysTo(&open));
     }

@@ -73,8 +73,15 @@ SqlResult<ExprPtr> RecordOfFields(BindContext& context, ExprList fields, int pos
 }
 
 // Returns the name by which the fields of two rows are compared.
-SqlResult<std::string> RowOperatorName(const ast::OperatorName& op, int position) {
+SqlResult<std::string> RowOperatorName(const BindContext& context, const ast::OperatorName& op,
+                                       const ExprList& left, int position) {
   if (op.schema.empty() || op.schema == "pg_catalog" || op.schema == "public") return op.name;
+  // A dump writes the schema of the extension that the fields' type belongs to.
+  for (const ExprPtr& field : left) {
+    const std::array<TypeId, 2> types = {field->type.id, field->type.id};
+    ASSIGN_OR_RETURN(const bool found, NamesExtensionOperator(op.schema, op.name, types, context));
+    if (found) return op.name;
+  }
   return Unsupported("comparing rows by an operator of another schema is", position);
 }
 
@@ -139,7 +146,7 @@ SqlResult<ExprPtr> ExprBinder::BindBinary(const ast::BinaryOp& e) {
   if (rows) {
     ASSIGN_OR_RETURN(const ExprList left, BindFields(ast::As<ast::RowExpr>(*e.left)));
     ASSIGN_OR_RETURN(const ExprList right, BindFields(ast::As<ast::RowExpr>(*e.right)));
-    ASSIGN_OR_RETURN(const std::string name, RowOperatorName(e.op, e.position));
+    ASSIGN_OR_RETURN(const std::string name, RowOperatorName(context_, e.op, left, e.position));
     return CompareRows(name, left, right, e.position);
   }
   const auto is_query = [](const ast::Expr& side) {
@@ -150,7 +157,7 @@ SqlResult<ExprPtr> ExprBinder::BindBinary(const ast::BinaryOp& e) {
     ASSIGN_OR_RETURN(const ExprList left, BindFields(ast::As<ast::RowExpr>(*e.left)));
     ASSIGN_OR_RETURN(const ExprList right, BindOnlyRow(ast::As<ast::SubqueryExpr>(*e.right)));
     RETURN_IF_ERROR(CheckSubqueryWidth(right.size(), left.size(), e.position));
-    ASSIGN_OR_RETURN(const std::string name, RowOperatorName(e.op, e.position));
+    ASSIGN_OR_RETURN(const std::string name, RowOperatorName(context_, e.op, left, e.position));
     return CompareRows(name, left, right, e.position);
   }
   ASSIGN_OR_RETURN(ExprPtr left, Bind(*e.left));

@@ -85,7 +85,10 @@ void QueryPrinter::PrintPart(const Expr& e) {
 }
 
 void QueryPrinter::PrintField(const Expr& e) {
-  log_.IsWholeRow(e) ? Column(log_.PartOf(e), /*whole_type=*/true) : Print(e, true);
+  if (log_.IsWholeRow(e)) return Column(log_.PartOf(e), /*whole_type=*/true);
+  if (!IsConstant(e) || e.type.id != TypeId::kUnknown || e.value.is_null()) return Print(e, true);
+  const auto typed = log_.typed_literals.find({&e, std::string(e.value.as_string())});
+  Print(typed == log_.typed_literals.end() ? e : *typed->second, true);
 }
 
 void QueryPrinter::CallAsWritten(const Part& part, const ExprList& args) {

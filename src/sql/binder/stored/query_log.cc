@@ -6,6 +6,7 @@
 #include "sql/binder/stored/table_oid.h"
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/types/own_types.h"
 
 namespace steno::sql {
 namespace {
@@ -94,7 +95,12 @@ void QueryLog::NoteArguments(const ast::FunctionCall& written, const ExprList& v
 
 void QueryLog::NoteAssigned(const ast::Expr& written, const ExprPtr& value) {
   const auto bound = exprs.find(&written);
-  if (bound != exprs.end() && bound->second->type.id == TypeId::kUnknown) bound->second = value;
+  if (bound == exprs.end() || bound->second->name.starts_with(kWrittenPart)) return;
+  // The conversion of a row has also read its literals, and has arranged its fields.
+  const Expr& before = *bound->second;
+  const bool has_rows = (before.kind == ExprKind::kRow || before.kind == ExprKind::kArray) &&
+                        IsOwnType(value->type.id);
+  if (before.type.id == TypeId::kUnknown || has_rows) bound->second = value;
 }
 
 ExprPtr QueryLog::Note(const ast::Expr& written, ExprPtr bound, const Pending& pending) {

@@ -194,7 +194,9 @@ SqlResult<Datum> ReadValue(BindContext& context, const Expr& literal, Type type)
 }
 
 bool ReadsFieldEarly(const BindContext& context, const Expr& field, Type type) {
-  if (!IsConstant(field) || field.type.id != TypeId::kText || field.value.is_null()) return false;
+  // For the printer, such a literal has not become a text: see LeaveOpen.
+  const bool is_text = field.type.id == TypeId::kText || field.type.id == TypeId::kUnknown;
+  if (!IsConstant(field) || !is_text || field.value.is_null()) return false;
   if (context.resolutions != nullptr) return NeedsStoredValue(context, type.id);
   return StoredTextOf(context, field, type).has_value();
 }

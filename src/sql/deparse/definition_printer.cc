@@ -4,8 +4,10 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "sql/binder/routine/routine_result.h"
 #include "sql/parser/parser.h"
+#include "sql/stored/resolved.h"
 
 namespace steno::sql {
 namespace {
@@ -103,6 +105,7 @@ void DefinitionPrinter::Parameter(const Expr& e) {
 
 void DefinitionPrinter::Statement(const ast::Statement& statement, const Heading& heading) {
   const Inside inside(this);
+  const ScopedValue outer_target(&target_names_, target_names_);
   switch (statement.kind) {
     case ast::StatementKind::kInsert:
       return Insert(ast::As<ast::InsertStatement>(statement));
@@ -122,13 +125,22 @@ void DefinitionPrinter::Head(const Change& change, std::string_view verb, const 
   const auto target = log_.targets.find(&change.table);
   complete_ = complete_ && target != log_.targets.end();
   if (!complete_) return;
-  const std::string& alias = change.alias.empty() ? target->second.name : change.alias;
+  // The columns of a stored tree know the target by the name that it had.
+  const Reference* const stored = FindResolved(change.table.resolved, Reference::Kind::kRelation);
+  std::string alias = change.alias.empty() ? target->second.name : change.alias;
+  const std::string before = change.alias.empty() && stored != nullptr ? stored->detail : alias;
+  const size_t place = taken_.size();
   taken_.push_back(alias);
   NameTables(from);
+  // The alias of a join, or a row of the statement, cannot make way for today's name.
+  const bool is_taken = std::ranges::count(taken_, alias) > 1 || alias == "excluded" ||
+                        alias == "old" || alias == "new";
+  if (is_taken) alias = taken_[place] = before;
   const ast::ReturningNames& rows = change.returning_names;
   taken_.push_back(rows.old_row.empty() ? "old" : rows.old_row);
   taken_.push_back(rows.new_row.empty() ? "new" : rows.new_row);
   if (change.with.has_value()) With(*change.with);
+  target_names_ = {before, alias};
   Indent();
   out_ += verb;
   constexpr bool kInserts = std::is_same_v<Change, ast::InsertStatement>;

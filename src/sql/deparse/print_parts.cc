@@ -112,9 +112,10 @@ void QueryPrinter::CallAsWritten(const Part& part, const ExprList& args) {
 
 void QueryPrinter::Column(const Part& part, bool whole_type) {
   const auto alias = aliases_.find(part.table);
-  const std::string table = QuoteIdentifier(alias != aliases_.end() ? alias->second : part.row);
+  const std::string& row = part.row == target_names_.first ? target_names_.second : part.row;
+  const std::string table = QuoteIdentifier(alias != aliases_.end() ? alias->second : row);
   if (!part.column.empty()) {
-    const bool has_table = alias != aliases_.end() || std::ranges::count(taken_, part.row) > 0;
+    const bool has_table = alias != aliases_.end() || std::ranges::count(taken_, row) > 0;
     if (qualifies_ && has_table) Add(table, ".");
     return Add(QuoteIdentifier(columns_.Of(part)));
   }

@@ -139,6 +139,8 @@ class QueryPrinter : public ExprPrinter {
   std::map<const ast::TableRef*, std::string> aliases_;
   ColumnAliases columns_;
   std::vector<std::string> taken_;
+  // The target of a change: what the log calls it, and what the text does.
+  std::pair<std::string, std::string> target_names_;
   bool qualifies_ = true;  // false: columns stand without their table
   // The select list of a query that does not qualify, whose names hide columns from ORDER BY.
   std::vector<std::pair<std::string, ExprPtr>> outputs_;

@@ -82,11 +82,7 @@ class PresentForm : public TreeWalk<PresentForm> {
  private:
   template <typename T>
   void Change(T& node) {
-    if constexpr (requires { node.returning; }) {
-      WriteOut(&node.returning);
-      const Reference* const target = FindResolved(node.table.resolved, Reference::Kind::kRelation);
-      if (target != nullptr && node.alias.empty()) node.alias = target->detail;
-    }
+    if constexpr (requires { node.returning; }) WriteOut(&node.returning);
     if constexpr (std::same_as<T, ast::Select>) WriteOut(&node.items);
     if constexpr (std::same_as<T, ast::InsertStatement>) {
       for (const std::string& name : log_.inserted[&node]) node.columns.push_back({.name = name});

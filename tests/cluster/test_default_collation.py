@@ -52,6 +52,15 @@ class DefaultCollationTest(unittest.TestCase):
             self.assertIn("words_w_key", plan)
             self.assertNotIn("Sort", plan)
 
+    def test_a_copy_keeps_its_orders(self):
+        self.cluster.sql("CREATE DATABASE model TEMPLATE template0 LOCALE 'sv-SE'")
+        self.run_in("model", """CREATE TYPE coded AS (code text COLLATE "C");
+                                CREATE TABLE t (w text PRIMARY KEY, c coded);
+                                INSERT INTO t VALUES ('z', '(a)'), ('ä', '(B)')""")
+        self.cluster.sql("CREATE DATABASE copy TEMPLATE model")
+        self.assertEqual([["ä"]], self.run_in("copy", "SELECT w FROM t WHERE w > 'z'"))
+        self.assertEqual([["ä"], ["z"]], self.run_in("copy", "SELECT w FROM t ORDER BY c"))
+
     def test_a_column_with_c_keeps_its_plans(self):
         self.cluster.sql("""CREATE TABLE codes (code text COLLATE "C" PRIMARY KEY);
                             INSERT INTO codes SELECT md5(i::text) FROM generate_series(1, 2000) i""")

@@ -13,6 +13,7 @@
 #include "sql/binder/stored/query_log.h"
 #include "sql/expr/host_calls.h"
 #include "sql/expr/routine_calls.h"
+#include "sql/types/text/current_rules.h"
 
 namespace steno::sql {
 namespace {
@@ -33,6 +34,20 @@ SqlResult<LogicalPtr> MarkExplicit(SqlResult<LogicalPtr> joined) {
     As<LogicalJoin>(**joined).is_explicit = true;
   }
   return joined;
+}
+
+// Only a full join computes the merged column from both sides. In any other it has the collation of
+// the side that it shows. Where texts sort by bytes, it keeps the meaning of release 0.5.
+SqlResult<Type> TypeOfMerged(JoinType join, std::span<const Type, 2> sides) {
+  ASSIGN_OR_RETURN(Type type, CommonType(sides, "JOIN/USING"));
+  if (join == JoinType::kFull || !IsCollated(type.id) || !CurrentTextRules().sorts_by_language())
+    return type;
+  const auto is_converted = [&](Type side) { return Uncollated(side.id) != Uncollated(type.id); };
+  const bool shows_right =
+      join == JoinType::kRight ||
+      (join == JoinType::kInner && is_converted(sides[0]) && !is_converted(sides[1]));
+  type.id = WithCollation(type.id, RulesOfValues(sides[shows_right ? 1 : 0].id));
+  return type;
 }
 
 // Adds the merged columns that are no side's own: those of a full join, which are computed from
@@ -352,7 +367,7 @@ SqlStatus QueryBinder::BindUsing(const ast::Join& join, const std::vector<std::s
     }
     const Type types[2] = {context_.columns.Get(sides[0]).type,
                            context_.columns.Get(sides[1]).type};
-    ASSIGN_OR_RETURN(const Type type, CommonType(types, "JOIN/USING"));
+    ASSIGN_OR_RETURN(const Type type, TypeOfMerged(TypeOf(join.type), types));
     ASSIGN_OR_RETURN(ExprPtr equal,
                      binder.MakeOperator("=", context_.columns.Ref(sides[0]),
                                          context_.columns.Ref(sides[1]), join.position));

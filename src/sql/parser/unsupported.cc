@@ -196,9 +196,22 @@ class Finder {
       return Word(at + 1) != "enum" && Word(at + 1) != "range" && tokens_[at + 1].type != P::LPAREN;
     }
     if (verb != "alter" || object != "database") return false;
-    constexpr std::string_view kKnown[] = {
-        "",           "rename", "owner", "set", "reset", "with", "is_template", "allow_connections",
-        "tablespace", "refresh"};
+    constexpr std::string_view kKnown[] = {"",
+                                           "rename",
+                                           "owner",
+                                           "set",
+                                           "reset",
+                                           "with",
+                                           "is_template",
+                                           "allow_connections",
+                                           "tablespace",
+                                           "refresh",
+                                           "locale",
+                                           "lc_collate",
+                                           "lc_ctype",
+                                           "locale_provider",
+                                           "icu_locale",
+                                           "builtin_locale"};
     return !Contains(kKnown, Word(at + 2));
   }
 

@@ -36,6 +36,7 @@
 #include "sql/types/network/network.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
+#include "sql/types/text/citext.h"
 #include "sql/types/text/current_rules.h"
 #include "sql/types/text/text_search.h"
 
@@ -181,6 +182,9 @@ class IndexBuilder {
     const ColumnDescriptor* const column =
         ref == nullptr ? nullptr : table_.FindColumn(ref->names.back());
     if (column != nullptr && RulesOfValues(column->type.id) == RulesOfKeys(found.rules))
+      return ast::ExprPtr();
+    // The same values are equal under "C", and no query can ask for that order of a citext.
+    if (column != nullptr && IsCitext(column->type.id) && found.rules == kCCollation)
       return ast::ExprPtr();
     auto collate = std::make_unique<ast::CollateExpr>();
     collate->collation = element.collation;

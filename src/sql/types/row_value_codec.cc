@@ -11,7 +11,6 @@
 #include "sql/types/numeric/numeric_key.h"
 #include "sql/types/row_codec.h"
 #include "sql/types/text/collation.h"
-#include "sql/types/text/current_rules.h"
 #include "sql/types/values.h"
 
 namespace steno::sql {
@@ -87,14 +86,13 @@ void WriteArray(const ArrayValue& v, ByteWriter* out) {
   for (const Datum& element : v.elements) WriteTagged(element, out);
 }
 
-// Records compare by the types of their own fields, so all that a database has stored must agree.
-// Those that release 0.5 can have stored have no collations.
+// Records compare by the types of their own fields, so all stored ones of a type must agree. Those
+// of release 0.5 lack the collations of ICU, and it has no fields with "C".
 void WriteRecord(const RecordValue& v, ByteWriter* out) {
-  const bool keeps_collations = CurrentTextRules() != TextRules();
   out->Varint(v.values.size());
   for (size_t i = 0; i < v.values.size(); ++i) {
     const TypeId type = v.types[i].id;
-    out->Varint(static_cast<uint32_t>(keeps_collations ? type : Uncollated(type)));
+    out->Varint(static_cast<uint32_t>(ComparesBytes(CollationOf(type)) ? type : Uncollated(type)));
     out->SignedVarint(v.types[i].typmod);
     WriteTagged(v.values[i], out);
   }

@@ -207,6 +207,10 @@ SqlResult<ExprList> WithCollationsOfDomains(BindContext& context, ExprList args,
     ASSIGN_OR_RETURN(const DescriptorId collation,
                      CollationOfDomain(found.types[i], found.domains[i], context.view));
     if (collation == 0 && found.routine->has_standard_body()) {
+      // A name would bring its "C" along when it becomes a text.
+      if (RulesOfValues(args[i]->type.id) == kCCollation && IsCollatable(found.types[i])) {
+        ASSIGN_OR_RETURN(args[i], CoerceArgument(context, args[i], found.types[i]));
+      }
       ASSIGN_OR_RETURN(args[i], AsSeenByStandardBody(context, args[i]));
     }
     if (collation == 0 || IsCollated(args[i]->type.id) || CollationOfExpr(*args[i]).oid != 0)

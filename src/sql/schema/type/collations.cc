@@ -141,7 +141,7 @@ SqlStatus SetCollation(const ast::Names& collation, ColumnDescriptor* column,
   const Collation rules = RulesOfKeys(found.rules);
   if (IsCollatable(column->type.id)) {
     column->type.id = WithCollation(column->type.id, rules);
-  } else if (rules != Collation::kDefault && rules != RulesOfValues(column->type.id)) {
+  } else if (rules != RulesOfValues(column->type.id)) {
     return Unsupported("a column of type " + FormatType(column->type.id) + " with a collation");
   }
   return {};

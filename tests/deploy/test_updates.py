@@ -6,12 +6,14 @@ A script stands in for getent, and so for the cluster's DNS. pods.py runs whole 
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import tempfile
 import unittest
 
 import manifests
 from harness import cluster as c
+from harness.secure_cluster import SecureCluster
 
 STENO = pathlib.Path(c.binary()).resolve()
 TIMEOUT_S = 60
@@ -158,6 +160,36 @@ esac
     def test_wanted_pods_stop_one_at_a_time(self):
         self.assertEqual((0, ""), self.run_hook(4, 4, 4))
         self.assertEqual((1, ""), self.run_hook(3, 4, 4))
+
+
+class Handover(unittest.TestCase):
+    def test_two_surplus_pods_leave_a_secure_cluster_with_the_nodes_certificate(self):
+        with SecureCluster(nodes=5) as cluster:
+            cluster.start()
+            cluster.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 100)")
+            cluster.sql("ALTER TABLE t SPLIT AT VALUES (20), (40), (60), (80)")
+            directory = cluster.directory / "pod"
+            directory.mkdir()
+            for name in "ca.crt", "node.crt", "node.key":
+                shutil.copy(cluster.certs / name, directory)
+            pods = "".join(f"192.0.2.{i} {name}.ns.svc\n" for i in range(5)
+                           for name in [f"db-{i}.db", "db", *(["db-ready"] if i < 3 else [])])
+            (directory / "names").write_text(f"{pods}192.0.2.2 db-last.ns.svc\n")
+            (directory / "getent").write_text(GETENT)
+            (directory / "getent").chmod(0o755)
+            (directory / "steno").symlink_to(STENO)
+            for ordinal in 3, 4:
+                hook = self.enterContext(subprocess.Popen(
+                    ["bash", manifests.CHART / "files/wait-for-replicas.sh", "db", str(NEVER_S), "15"],
+                    stdout=subprocess.DEVNULL,
+                    env={"PATH": f"{directory}:{os.environ['PATH']}", "POD_NAME": f"db-{ordinal}",
+                         "POD_NAMESPACE": "ns", "STENO_LISTEN": f":{cluster.nodes[ordinal].rpc_port}",
+                         "STENO_ADVERTISE": "127.0.0.1", "STENO_CERTS_DIR": str(directory)}))
+                self.addCleanup(hook.kill)
+            for node in cluster.nodes[3:]:
+                node.wait(2 * TIMEOUT_S)
+                self.assertTrue((node.store / "DECOMMISSIONED").exists())
+            self.assertEqual("100", cluster.sql("SELECT count(*) FROM t"))
 
 
 class Rollback(unittest.TestCase):

@@ -221,7 +221,7 @@ class StoresTest(unittest.TestCase):
             with self.subTest(ddl), self.assertRaisesRegex(c.SqlError, "55000"):
                 sql(ddl)
         steno(self.node, "cluster", "finalize")
-        self.assertEqual("", sql("SELECT problem FROM steno.problems WHERE kind = 'old_definition'"))
+        self.assertEqual("", sql("SELECT problem FROM steno.problems WHERE problem LIKE '%convert%'"))
         for ddl in waiting:
             sql(ddl)
         self.assertEqual("1|2|3", sql("INSERT INTO early (c) VALUES (2) RETURNING *"))

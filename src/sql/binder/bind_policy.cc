@@ -118,7 +118,9 @@ SqlResult<StoredSql> DefinePolicyQuery(const ast::Expr& expr, const TableDescrip
   RETURN_IF_ERROR(CheckMayStoreTrees(view, "a policy with a subquery"));
   RETURN_IF_ERROR(CheckNoMarker(ToSql(expr)));
   ResolutionLog log;
-  RETURN_IF_ERROR(BindPolicyForTree(expr, table, table.name, settings, view, &log));
+  SqlResult<LogicalStatement> checked =
+      BindPolicyForTree(expr, table, table.name, settings, view, &log);
+  if (!checked.has_value()) return std::move(checked).error().At(0);
   ASSIGN_OR_RETURN(StoredSql tree, log.Encode(StoredSql::Form::kQuery, {.expression = &expr}));
   tree = WithColumnIds(tree, *DefinitionPlace::In(table).owner);
   // It has to hold for rows, and not only for a query.

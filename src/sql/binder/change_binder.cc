@@ -207,7 +207,6 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
   target.is_qualified = IsStoredTarget(name);
   target.first_use = context->access.uses.size();
   const DescriptorId user = context->user;
-  ast::QualifiedName table;
   std::string shown = alias;
   if (const ViewPtr view = AsView(*relation)) {
     RETURN_IF_ERROR(CheckMayExpand(*view, *context));
@@ -219,18 +218,16 @@ SqlResult<ChangeTarget> BindTarget(BindContext* context, QueryBinder* queries,
       const bool as_invoker = context->view->AccessOf(one->id).as_invoker;
       context->user = as_invoker ? context->invoker : one->owner;
     }
-    table = {.schema = std::string(kByIdSchema),
-             .name = std::to_string(target.view->table->id),
-             .position = name.position};
     if (shown.empty()) shown = NameOfItem(name, *relation);
   } else {
     RETURN_IF_ERROR(CheckWritable(*AsTable(*relation)));
   }
   // What a view with triggers reads is not written.
   const size_t own_uses = context->access.uses.size() + (context->user == kRootRoleId ? 0 : 1);
+  const ast::Alias as{.name = shown, .columns = {}};
   SqlResult<BoundFrom> from =
-      queries->BindTable(target.view.has_value() ? table : name, {.name = shown, .columns = {}},
-                         name.position, only && !target.view.has_value());
+      target.view.has_value() ? BindTableOfView(context, queries, *target.view, as, name.position)
+                              : queries->BindTable(name, as, name.position, only);
   target.user = std::exchange(context->user, user);
   ASSIGN_OR_RETURN(target.from, std::move(from));
   const bool triggered = target.view.has_value() && target.view->table->is_view;

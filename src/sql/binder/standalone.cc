@@ -88,7 +88,7 @@ SqlResult<ExprPtr> BindDefault(const ast::Expr& expr, const ColumnDescriptor& co
                                const FormatSettings& settings, CatalogView* view, StoredSql* text) {
   ExpressionDefiner definer({}, settings, view);
   // Who defines a default need not be able to compute it.
-  definer.context().invoker = kRootRoleId;
+  definer.context().will_run = false;
   ASSIGN_OR_RETURN(ExprPtr bound, BindDefaultWith(&definer.context(), expr, column));
   ASSIGN_OR_RETURN(const StoredSql tree, definer.TreeOf(expr, bound));
   ASSIGN_OR_RETURN(*text, definer.ForCluster(tree));

@@ -11,6 +11,7 @@
 #include "sql/catalog/temporary.h"
 #include "sql/catalog/trees/own_columns.h"
 #include "sql/expr/ddl_event.h"
+#include "sql/parser/parser.h"
 #include "sql/plpgsql/domain_checks.h"
 #include "sql/routines/routine_call.h"
 #include "sql/routines/table_use.h"
@@ -129,7 +130,14 @@ Task<SqlResult<bool>> RoutineRunner::Wants(ChangedRows change, const TriggerDesc
   if (piece == compiled->pieces.end() || piece->second.statement == nullptr) {
     CO_ASSIGN_OR_RETURN(ast::ExprPtr opened,
                         OpenExpression(WithColumnNames(trigger->condition, change.table)));
-    compiled->opened[condition.id] = StatementSelecting(std::move(opened));
+    // AND converts it to a boolean, as its definition did.
+    auto both = std::make_unique<ast::BoolExpr>();
+    both->op = ast::BoolExpr::Op::kAnd;
+    both->resolved = opened->resolved;
+    both->is_stored = opened->is_stored;
+    both->args.push_back(std::move(opened));
+    CO_ASSIGN_OR_RETURN(both->args.emplace_back(), ParseExpression("true"));
+    compiled->opened[condition.id] = StatementSelecting(std::move(both));
   }
   RoutineCall host(this, compiled.get(), nullptr);
   CO_ASSIGN_OR_RETURN(const Value value, co_await host.Evaluate(&condition, frame));

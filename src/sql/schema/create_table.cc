@@ -285,7 +285,11 @@ Task<SqlResult<std::vector<SequenceDescriptor>>> SequencesOfColumns(
 bool MayNameItself(const TableDescriptor& table) {
   const auto may_name = [&table](const StoredSql& sql) {
     const std::string text = sql.text();
-    return text.find("regclass") != std::string::npos && text.find(table.name) != std::string::npos;
+    const auto is_name = [&](std::string_view before) {
+      return text.find(std::string(before) + table.name) != std::string::npos;
+    };
+    return text.find("regclass") != std::string::npos &&
+           (is_name("'") || is_name(".") || is_name("\""));
   };
   return std::ranges::any_of(table.columns, may_name, &ColumnDescriptor::default_expr) ||
          std::ranges::any_of(table.constraints, may_name, &ConstraintDescriptor::check_expr);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/scoped_value.h"
 #include "sql/binder/bind_context.h"
 #include "sql/binder/change/partitions.h"
 #include "sql/binder/expr_binder.h"
@@ -458,6 +459,16 @@ SqlResult<ViewTarget> InspectViewTarget(const ViewDescriptor& view, const Format
   context.user = context.invoker = kRootRoleId;
   context.will_run = false;
   return Reader("update", &context, /*inspects=*/true).Read(view);
+}
+
+SqlResult<BoundFrom> BindTableOfView(BindContext* context, QueryBinder* queries,
+                                     const ViewTarget& view, const ast::Alias& alias,
+                                     int position) {
+  const ScopedValue<ResolutionLog*> unnoted(&context->resolutions, nullptr);
+  const ast::QualifiedName table{.schema = std::string(kByIdSchema),
+                                 .name = std::to_string(view.table->id),
+                                 .position = position};
+  return queries->BindTable(table, alias, position, /*only=*/false);
 }
 
 }  // namespace steno::sql

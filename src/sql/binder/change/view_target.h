@@ -19,6 +19,9 @@
 
 namespace steno::sql {
 
+class QueryBinder;
+struct BoundFrom;
+
 struct BindContext;  // bind_context.h
 
 struct ViewTarget {
@@ -66,5 +69,9 @@ SqlResult<ViewTarget> ViewTargetOf(const ViewDescriptor& view, std::string_view 
 // The same for an UPDATE that will not run. Composite literals need the types of `settings`.
 SqlResult<ViewTarget> InspectViewTarget(const ViewDescriptor& view, const FormatSettings& settings,
                                         CatalogView* catalog);
+
+// Binds the table that is written through the view. A definition names only the view.
+SqlResult<BoundFrom> BindTableOfView(BindContext* context, QueryBinder* queries,
+                                     const ViewTarget& view, const ast::Alias& alias, int position);
 
 }  // namespace steno::sql

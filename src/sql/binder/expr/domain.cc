@@ -225,10 +225,11 @@ TableDescriptor ValueTable(Type base) {
 
 SqlStatus BindDomainCheck(const ast::Expr& expr, Type base, const FormatSettings& settings,
                           CatalogView* view, StoredSql* text) {
-  const TypeDescriptor domain{.base = base};
+  TypeDescriptor domain{.base = base};
+  domain.base_domain = kFirstUserId;  // any, so that VALUE has the collation of `base`
   ExpressionDefiner definer(DefinitionPlace::In(domain), settings, view);
   // Who defines it need not be able to compute it.
-  definer.context().invoker = kRootRoleId;
+  definer.context().will_run = false;
   SqlResult<ExprPtr> checked = definer.Bind(expr, kCheckConstruct);
   if (checked.has_value()) checked = CoerceToBool(definer.context(), *checked, "CHECK");
   // As PostgreSQL, which points into CREATE TABLE alone.
@@ -245,9 +246,9 @@ SqlResult<ExprPtr> DomainCheckOf(const TypeDescriptor& domain, const TypeDescrip
                                  int ordinal, CatalogView* view) {
   ConstraintDescriptor stored;
   stored.check_expr = check.expr;
-  ASSIGN_OR_RETURN(ExprPtr bound, CheckOf(stored, ValueTable(domain.base), view));
+  ASSIGN_OR_RETURN(ExprPtr bound, CheckOf(stored, ValueTable(TypeOfValueIn(domain)), view));
   if (HasCaseWithOperand(*bound)) {
-    ASSIGN_OR_RETURN(bound, CheckWithCallsOf(stored, ValueTable(domain.base), view));
+    ASSIGN_OR_RETURN(bound, CheckWithCallsOf(stored, ValueTable(TypeOfValueIn(domain)), view));
   }
   return RemapColumns(bound, [&](int) { return ordinal; });
 }

@@ -257,6 +257,9 @@ SqlResult<ExprPtr> ExprBinder::BindWholeRow(const ast::ColumnRef& e) {
   NoteWholeRow(context_, e.resolved, table, names);
   ASSIGN_OR_RETURN(const Type type, TypeOfWholeRow(context_, columns));
   ExprPtr row = NamedRow(std::move(fields), std::move(names), e.position, type);
+  if (ResolutionLog* const log = context_.resolutions;
+      log != nullptr && !table->keeps_names && !log->OwnRowOf(table).has_value())
+    log->rows_with_fixed_names().insert(row);
   if (context_.log != nullptr) {
     const ScopeColumn none{.name = "", .table = e.names.back(), .id = QueryLog::kNoColumn};
     return context_.log->NoteRow(e, columns.empty() ? none : columns[0], row);

@@ -81,6 +81,9 @@ SqlResult<std::vector<Reference>> OriginsOfFields(const BindContext& context, co
     return log.record_fields()[value.index];
   } else if (const Expr* const row = RowOf(value); row != nullptr && !row->value.is_null()) {
     std::vector<Reference> origins;
+    if (std::ranges::count(log.rows_with_fixed_names(), row,
+                           [](const ExprPtr& one) { return one.get(); }) > 0)
+      return origins;
     for (size_t i = 0; i < row->args.size(); ++i)
       origins.push_back(log.OriginOfField(*row->args[i], FieldName(*row, i)));
     return origins;

@@ -26,9 +26,10 @@ std::vector<TypeId> UncollatedTypesOf(const ExprList& operands) {
   return types;
 }
 
-Reference KeyOfOperands(std::string_view name, const std::vector<TypeId>& types) {
-  return {Reference::Kind::kOperands, static_cast<uint32_t>(types[0]),
-          static_cast<uint32_t>(types.back()), std::string(name)};
+// A parameter that is a row is a record while its body is defined, and has its type in a call.
+Reference KeyOfOperands(std::string_view name, const ExprList& operands) {
+  return {Reference::Kind::kOperands, static_cast<uint32_t>(DeclaredTypeIdOf(*operands[0])),
+          static_cast<uint32_t>(DeclaredTypeIdOf(*operands.back())), std::string(name)};
 }
 
 std::vector<TypeId> OperandTypes(const CatalogDefinition& op) {
@@ -74,9 +75,10 @@ bool IsSettledOperator(std::string_view name, std::span<const TypeId> operands) 
   });
 }
 
-std::optional<Reference> UserOperator::StoredOperator(const std::vector<TypeId>& types) const {
+std::optional<Reference> UserOperator::StoredOperator(const ExprList& operands) const {
   if (written_ == nullptr) {
-    const std::vector<Reference>* const implied = FindAnswer(context_, KeyOfOperands(name_, types));
+    const std::vector<Reference>* const implied =
+        FindAnswer(context_, KeyOfOperands(name_, operands));
     if (implied == nullptr || implied->empty() || context_.mode.in_stored_text) return std::nullopt;
     return implied->front();
   }
@@ -90,10 +92,11 @@ std::optional<Reference> UserOperator::StoredOperator(const std::vector<TypeId>&
 }
 
 SqlResult<std::vector<UserOperator::Overload>> UserOperator::Overloads(
-    const std::vector<TypeId>& types) const {
+    const ExprList& operands) const {
+  const std::vector<TypeId> types = UncollatedTypesOf(operands);
   CatalogView& view = *context_.view;
   std::vector<Overload> overloads;
-  if (const std::optional<Reference> stored = StoredOperator(types)) {
+  if (const std::optional<Reference> stored = StoredOperator(operands)) {
     ASSIGN_OR_RETURN(const DefinitionPtr all, view.FindDefinitions(stored->id));
     if (all == nullptr || all->definition_class() != DefinitionClass::kOperator) return overloads;
     const CatalogDefinition* const op = all->Find(stored->part);
@@ -139,7 +142,7 @@ std::string UserOperator::Signature(const std::vector<TypeId>& types) const {
 SqlResult<bool> UserOperator::Find(const ExprList& operands) {
   if (context_.view == nullptr || schema_ == "pg_catalog") return false;
   std::vector<TypeId> types = UncollatedTypesOf(operands);
-  ASSIGN_OR_RETURN(std::vector<Overload> overloads, WithPosition(Overloads(types), position_));
+  ASSIGN_OR_RETURN(std::vector<Overload> overloads, WithPosition(Overloads(operands), position_));
   ASSIGN_OR_RETURN(const bool of_extension,
                    NamesExtensionOperator(schema_, name_, types, context_));
   const bool may_be_builtin = schema_.empty() || schema_ == "public" || of_extension;
@@ -192,7 +195,7 @@ SqlStatus UserOperator::NoteUse(const ExprList& operands) const {
   if (written_ != nullptr) {
     context_.resolutions->Note(written_->resolved, {op});
   } else {
-    context_.resolutions->NoteAnswer(KeyOfOperands(name_, UncollatedTypesOf(operands)), {op});
+    context_.resolutions->NoteAnswer(KeyOfOperands(name_, operands), {op});
   }
   return {};
 }

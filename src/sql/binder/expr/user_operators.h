@@ -45,10 +45,10 @@ class UserOperator {
   };
 
   // The operators that the name may mean, without the ones that earlier schemas hide.
-  SqlResult<std::vector<Overload>> Overloads(const std::vector<TypeId>& types) const;
+  SqlResult<std::vector<Overload>> Overloads(const ExprList& operands) const;
   std::string Signature(const std::vector<TypeId>& types) const;
   // Returns the operator that a stored tree or old text names by its id, if any.
-  std::optional<Reference> StoredOperator(const std::vector<TypeId>& types) const;
+  std::optional<Reference> StoredOperator(const ExprList& operands) const;
   SqlStatus NoteUse(const ExprList& operands) const;
   // The rest require that Find has found one.
   SqlStatus Coerce(ExprList* operands) const;

@@ -277,6 +277,8 @@ class FromCalls {
       out.types.push_back(result.is_row ? field.declared() : DeclaredTypeOf(*call));
     }
     if (all != nullptr && result.is_row) NoteRows(*all, call->routine.oid, &out);
+    // Only the call knows the type of a polymorphic result.
+    if (result.is_row && out.fields_of == 0) out.fields_of = CompositeIdOf(call->type.id);
     out.plain_value = !result.is_row;
     if (out.plain_value) out.unchecked_domain = result.unchecked_domain;
     out.is_read_as_named = result.is_open;

@@ -290,7 +290,9 @@ SqlResult<ExprPtr> ExprBinder::BindRoutine(const RoutineCallText& call, const Ex
   if (found.routine->aggregate.has_value() && call.written != nullptr && !call.procedure)
     return BindAggregate(*call.written, call.written->name.back());
   RETURN_IF_ERROR(CheckKind(call, *found.routine, args));
-  if (!IsGranted(call))
+  const bool is_only_defined =
+      context_.mode.purpose == TextMode::Purpose::kDefine && !context_.will_run;
+  if (!IsGranted(call) && !is_only_defined)
     RETURN_IF_ERROR(
         CheckMayExecute(context_.view, context_.invoker, *found.all, found.routine->oid));
   const std::optional<ConcreteSignature> concrete =

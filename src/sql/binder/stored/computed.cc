@@ -230,6 +230,7 @@ SqlResult<ExprPtr> ComparableComputationOf(const ColumnDescriptor& column,
                                            const TableDescriptor& table, CatalogView* view) {
   ASSIGN_OR_RETURN(const ast::ExprPtr printed, Reprinted(column.default_expr, table, view));
   BindContext context = ContextOfStored(view);
+  context.invoker = kRootRoleId;  // it is only compared
   ASSIGN_OR_RETURN(ExprPtr value, BindOn(&context, *printed, kStoredConstruct, table));
   return CastTo(context, std::move(value), column);
 }

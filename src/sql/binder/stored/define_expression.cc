@@ -19,6 +19,7 @@
 #include "sql/expr/expr_printer.h"
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
+#include "sql/types/text/collation.h"
 
 namespace steno::sql {
 namespace {
@@ -68,7 +69,7 @@ std::string PrintedWithCasts(const ExprPtr& e) {
 TablePtr RowOfPlace(const DefinitionPlace& place) {
   if (place.kind == DefinitionPlace::Kind::kAlone) return nullptr;
   if (const TypePtr domain = AsType(*place.owner))
-    return std::make_shared<TableDescriptor>(ValueTable(domain->base));
+    return std::make_shared<TableDescriptor>(ValueTable(TypeOfValueIn(*domain)));
   if (const ViewPtr view = AsView(*place.owner)) return TableOfView(*view);
   return AsTable(*place.owner);
 }
@@ -98,12 +99,19 @@ BindContext ContextOfDefinition(const FormatSettings& settings, CatalogView* vie
   return context;
 }
 
+SqlError NeedsTrees(std::string_view what) {
+  SqlError error = NeedsFormat(ClusterFormat::kNinth, what);
+  error.message = std::string(what) + " needs cluster format 9";
+  return error;
+}
+
 // What the catalog is about to store must mean the same when it is read: else every later statement
 // on the table would fail, or test another column.
 SqlStatus CheckReadsAlike(const StoredSql& stored, const DefinitionPlace& place,
                           CatalogView* view) {
   const StoredSql named = place.owner.has_value() ? WithColumnNames(stored, *place.owner) : stored;
   BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
+  context.invoker = kRootRoleId;
   PlacedExpressionBinder binder(place, &context);
   const SqlResult<ast::ExprPtr> opened = OpenExpression(named);
   const SqlResult<ExprPtr> read = opened.has_value() ? binder.BindStored(**opened) : opened.error();
@@ -212,8 +220,9 @@ SqlResult<StoredSql> ExpressionDefiner::ForCluster(const StoredSql& tree) {
   ASSIGN_OR_RETURN(const bool is_early,
                    view == nullptr ? SqlResult<bool>(false) : FollowsOldNames(view));
   const bool has_row = tree.Find(Reference::Kind::kWholeRow).has_value();
-  if (has_row) RETURN_IF_ERROR(CheckMayStoreTrees(view, "a whole row in a definition"));
-  const bool needs_text = !has_row && (is_early || !CheckMayStoreTrees(view, "").has_value());
+  const bool needs_text = is_early || !CheckMayStoreTrees(view, "").has_value();
+  // LIKE could copy the tree of a temporary table to a permanent one.
+  if (has_row && needs_text) return NeedsTrees("a whole row in a definition");
   StoredSql stored = needs_text ? tree.AsText() : tree;
   RETURN_IF_ERROR(CheckReadsAlike(stored, place_, view));
   return stored;
@@ -223,11 +232,14 @@ SqlResult<StoredSql> ExpressionDefiner::ConditionForCluster(const StoredSql& tre
   return ForCluster(WithColumnIds(tree, *place_.owner));
 }
 
+Type TypeOfValueIn(const TypeDescriptor& domain) {
+  const bool is_own_c = CollationOf(domain.base.id) == kCCollation && domain.base_domain == 0;
+  return is_own_c ? Uncollated(domain.base) : domain.base;
+}
+
 SqlStatus CheckMayStoreTrees(const CatalogView* view, std::string_view what) {
   if (view == nullptr || view->scope().usable_format >= ClusterFormat::kNinth) return {};
-  SqlError error = NeedsFormat(ClusterFormat::kNinth, what);
-  error.message = std::string(what) + " needs cluster format 9";
-  return error;
+  return NeedsTrees(what);
 }
 
 SqlResult<ast::ExprPtr> Reprinted(const StoredSql& stored, const TableDescriptor& table,
@@ -235,6 +247,7 @@ SqlResult<ast::ExprPtr> Reprinted(const StoredSql& stored, const TableDescriptor
   if (!stored.is_tree()) return OpenExpression(stored);
   ASSIGN_OR_RETURN(const ast::ExprPtr opened, OpenExpression(stored));
   BindContext context = ContextOfStored(view, TextMode::Purpose::kRewrite);
+  context.invoker = kRootRoleId;
   PlacedExpressionBinder binder(DefinitionPlace::In(table), &context);
   ASSIGN_OR_RETURN(const ExprPtr bound, binder.BindStored(*opened));
   return ParseStoredExpression(StoredSql::Expression(binder.ParsableTextOf(bound)),

@@ -62,6 +62,9 @@ class ExpressionDefiner {
   PlacedExpressionBinder binder_;
 };
 
+// As in PostgreSQL, VALUE in a check has the "C" of the domain below, and not that of its own.
+Type TypeOfValueIn(const TypeDescriptor& domain);
+
 // 55000 until the cluster can store trees. `what`: "a view".
 SqlStatus CheckMayStoreTrees(const CatalogView* view, std::string_view what);
 

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -54,6 +55,8 @@ class ResolutionLog {
   void NoteUse(ColumnId id);
   // For the field `name` of a whole row. Returns kText if that name never changes.
   Reference OriginOfField(const Expr& field, const std::string& name) const;
+  // The whole rows of subqueries and joins, whose fields have names that never change.
+  std::set<ExprPtr>& rows_with_fixed_names() { return rows_with_fixed_names_; }
   // Returns the kOwnRow that has the column, or that is the table; nullopt for any other.
   std::optional<Reference> OwnRowOf(const ScopeColumn* column) const;
   std::optional<Reference> OwnRowOf(const ScopeTable* table) const;
@@ -75,6 +78,7 @@ class ResolutionLog {
   std::map<const ast::Resolution*, std::vector<ListedColumn>> lists_;
   std::map<ColumnId, std::pair<const ast::Resolution*, NamedOrigin>> item_columns_;
   std::map<ColumnId, std::vector<Reference>> record_fields_;
+  std::set<ExprPtr> rows_with_fixed_names_;
   const Scope* own_rows_ = nullptr;
   bool has_conflict_ = false;
 };

@@ -312,7 +312,7 @@ void FillMonitorTable(const VirtualTable& table, const VirtualContext& context, 
     row.Set("severity", Datum::Int(2));
     row.Text("problem", "the upgrade could not convert a definition in " + what);
     row.Text("action", "Drop the definition, and create it again.")
-        .Text("kind", "old_definition")
+        .Text("kind", "changed_definition")
         .Emit();
   }
 }

@@ -7,6 +7,7 @@
 #include "sql/binder/expr/collations.h"
 #include "sql/binder/expr/domain.h"
 #include "sql/binder/standalone.h"
+#include "sql/binder/stored/define_expression.h"
 #include "sql/catalog/dependencies.h"
 #include "sql/catalog/describe/type_names.h"
 #include "sql/catalog/objects/domain_arrays.h"
@@ -407,9 +408,7 @@ SqlStatus AddCheck(const ast::Constraint& constraint, TypeDescriptor* domain,
   check.name = CheckName(*domain, constraint.name);
   check.validated = !constraint.attributes.not_valid;
   RETURN_IF_ERROR(CheckConstraintNameIsFree(check.name, *domain));
-  // As in PostgreSQL, VALUE has the "C" of the domain below, and not that of its own.
-  const bool is_own_c = CollationOf(domain->base.id) == kCCollation && domain->base_domain == 0;
-  const Type value = is_own_c ? Uncollated(domain->base) : domain->base;
+  const Type value = TypeOfValueIn(*domain);
   RETURN_IF_ERROR(
       BindDomainCheck(*constraint.expr, value, *context.eval->settings, context.view, &check.expr));
   domain->checks.push_back(std::move(check));

@@ -515,6 +515,9 @@ void ExprPrinter::Cast(const Expr& e, bool implicit) {
     return Call(PrefixOf({.name = e.name, .extension = ""}, e.args) + Named(e.name), e);
   if (IsConstant(arg) && arg.type.id == e.type.id) {
     Constant(arg, false);
+  } else if (SessionNames() != nullptr && arg.kind == ExprKind::kRow && !IsPart(arg) &&
+             IsComposite(e.type.id)) {
+    Print(arg, false);
   } else {
     Open();
     PrintIn(e, arg, false);

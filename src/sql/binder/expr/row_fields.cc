@@ -36,9 +36,14 @@ SqlResult<Type> TypeOfWholeRow(const BindContext& context,
                                const std::vector<ScopeColumn>& columns) {
   const Type record{TypeId::kRecord};
   const DescriptorId relation = columns.empty() ? 0 : columns[0].source.relation;
-  // The expressions that a table stores must not depend on its own type.
-  if (relation < kFirstUserId || context.view == nullptr || context.mode.prints() ||
-      context.mode.from_catalog() || !context.view->as_of().empty()) {
+  // The expressions that a table stores must not depend on its own type. A query that is printed
+  // must have the types with which it runs.
+  const bool is_printed_query =
+      context.log != nullptr && context.mode.purpose == TextMode::Purpose::kInspect;
+  const bool is_expression =
+      !is_printed_query && (context.mode.prints() || context.mode.from_catalog());
+  if (relation < kFirstUserId || context.view == nullptr || is_expression ||
+      !context.view->as_of().empty()) {
     return record;
   }
   ASSIGN_OR_RETURN(const TypePtr type, context.view->FindType(RowTypeId(relation)));

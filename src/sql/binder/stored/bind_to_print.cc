@@ -136,13 +136,14 @@ SqlStatus CheckPrintable(const Result& bound, const Use& use) {
 }
 
 SqlStatus BindQueryToPrint(BoundToPrint* out, CatalogView* view) {
-  const auto bind = [&](QueryLog* log) {
-    BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
-    context.will_run = false;
-    context.log = log;
-    return QueryBinder(&context).BindQuery(*out->query, nullptr);
-  };
-  RETURN_IF_ERROR(CheckPrintable(bind(&out->log), [&] { return bind(nullptr); }));
+  BindContext context = ContextOfStored(view, TextMode::Purpose::kInspect);
+  context.will_run = false;
+  context.log = &out->log;
+  RETURN_IF_ERROR(CheckPrintable(QueryBinder(&context).BindQuery(*out->query, nullptr), [&] {
+    BindOptions options;
+    options.parameters_allowed = options.checks_access = options.may_inline = false;
+    return BindQueryStatement(*out->query, options, view);
+  }));
   PresentForm(&out->log).Look(*out->query);
   return {};
 }

@@ -136,12 +136,17 @@ std::string ExpressionAsStored(const StoredSql& sql, const DefinitionPlace& plac
     const StoredSql named = place.owner.has_value() ? WithColumnNames(sql, *place.owner) : sql;
     return ShownSql(WithWholeRowsShown(named.text(), name), names);
   }
-  if (sql.is_tree()) return "(" + TreeAsWritten(sql) + ")";
   const std::string schema = names.NameOf(TypeId::kRegNamespace, table->schema_id).value_or("");
   const std::string query =
       DefinitionOf(snapshot, WithUses(sql), names, {table->id, schema + "." + name});
   const size_t begin = query.find(kPolicyQueryBegin) + kPolicyQueryBegin.size();
   return "(" + query.substr(begin, query.rfind(kPolicyQueryLabel) - begin) + ")";
+}
+
+// A tree has the names of the day of definition, which may mean other objects by now. No server
+// restores this.
+std::string BrokenTreeText(const StoredSql& tree) {
+  return "<broken> " + TreeAsWritten(tree);
 }
 
 }  // namespace
@@ -188,7 +193,9 @@ PrintedSql DefinitionTexts::Print(const StoredSql& sql, const DefinitionPlace& p
       std::move(key),
       [&](QueryTexts& printer) { return printer.TextOf(sql, place, style, names_); },
       [&] {
-        const std::string text = ExpressionAsStored(sql, place, snapshot_, names_);
+        const bool is_broken = sql.is_tree() && (make_printer_ != nullptr || sql.is_query());
+        const std::string text =
+            is_broken ? BrokenTreeText(sql) : ExpressionAsStored(sql, place, snapshot_, names_);
         return style.as_key ? "(" + text + ")" : text;
       });
 }
@@ -228,7 +235,7 @@ std::string DefinitionTexts::Query(DescriptorId id, const StoredQuery& query,
              fmt::format("q{:d} {}", pretty, id),
              [&](QueryTexts& printer) { return printer.TextOf(query, columns, style, names_); },
              [&] {
-               return query.text.is_tree() ? " " + TreeAsWritten(query.text) + ";"
+               return query.text.is_tree() ? " " + BrokenTreeText(query.text) + ";"
                                            : DefinitionOf(snapshot_, query, names_);
              })
       .text;
@@ -240,7 +247,7 @@ std::string DefinitionTexts::Body(const RoutineDescriptor& all, const Routine& r
              [&](QueryTexts& printer) { return printer.TextOf(all, routine, names_); },
              [&] {
                return routine.body.is_tree()
-                          ? TreeAsWritten(routine.body)
+                          ? BrokenTreeText(routine.body)
                           : WithPrintedBody(snapshot_, routine, names_).body.bytes();
              })
       .text;

@@ -1181,15 +1181,15 @@ class ReplicationTest(unittest.TestCase):
         report = self.migrate(1, "--cutover")
         for text in ("may not read large object 70000", "CREATE ROLE newcomer"):
             self.assertIn(text, report)
-        r.rows(root, "GRANT SELECT ON LARGE OBJECT 70000 TO porter; ALTER ROLE porter NOBYPASSRLS")
-        self.assertIn("bypasses row security, unlike at the source", self.migrate(1, "--cutover"))
-        r.rows(root, "ALTER ROLE porter BYPASSRLS")
         r.rows(root, "ALTER ROLE newcomer LOGIN")
         r.rows(self.steno, "CREATE ROLE newcomer")
         for owner in ("root", "porter", "newcomer"):
             r.rows(root, f"ALTER LARGE OBJECT 70000 OWNER TO {owner}")
             self.assertIn(f"role {owner} could still change large objects", self.migrate(1, "--cutover"))
-        r.rows(root, "ALTER ROLE newcomer NOLOGIN; GRANT SELECT ON LARGE OBJECT 70000 TO porter")
+        r.rows(root, "ALTER ROLE newcomer NOLOGIN")
+        r.rows(root, "GRANT SELECT ON LARGE OBJECT 70000 TO porter; ALTER ROLE porter NOBYPASSRLS")
+        self.assertIn("bypasses row security, unlike at the source", self.migrate(1, "--cutover"))
+        r.rows(root, "ALTER ROLE porter BYPASSRLS")
         self.assertIn("Large objects copied: 1", self.migrate(0, "--cutover"))
 
     def test_migrate_notices_changes_in_steno(self) -> None:

@@ -76,7 +76,9 @@ constexpr char kLargeObjectWriters[] = R"(
       UNION SELECT 0 FROM pg_largeobject_metadata
        WHERE current_setting('lo_compat_privileges')::bool)
     SELECT format('role %I could still change large objects after the cutover', rolname),
-           format('ALTER ROLE %I NOLOGIN, and use another role; see docs/migrating.md', rolname)
+           format(CASE WHEN rolsuper THEN 'Move the application and its large objects off %I'
+                       ELSE 'ALTER ROLE %I NOLOGIN, and migrate as another role' END, rolname)
+             || ', or see docs/migrating.md about guards'
       FROM pg_roles r
      WHERE rolcanlogin AND has_database_privilege(r.oid, current_database(), 'CONNECT')
        AND EXISTS (SELECT FROM writers WHERE id = r.oid OR NOT rolsuper AND rolname <> current_user

@@ -288,8 +288,11 @@ absl::StatusOr<std::vector<std::string>> DescribeSourceDatabase(Database& source
 
 // Without the database's settings, which the user may adjust.
 absl::StatusOr<std::vector<std::string>> DescribeTarget(Database& target) {
+  // Definitions print as the reported version prints them, which may change during a migration.
+  RETURN_IF_ERROR(target.Run("SET steno.postgres_version = 15"));
   ASSIGN_OR_RETURN(std::vector<std::string> lines, target.Column(kStructure));
   ASSIGN_OR_RETURN(const auto details, target.Column(kStructureDetails));
+  RETURN_IF_ERROR(target.Run("RESET steno.postgres_version"));
   lines.insert(lines.end(), details.begin(), details.end());
   lines.emplace_back(kHasDetails);
   ASSIGN_OR_RETURN(lines.emplace_back(), target.Value(kDatabasePrivileges));

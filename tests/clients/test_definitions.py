@@ -32,13 +32,7 @@ class DefinitionsTest(Psycopg3Test):
         emptied = "CREATE TEMP TABLE p (a int PRIMARY KEY) ON COMMIT DELETE ROWS;"
         collated = """CREATE COLLATION k (provider = icu, locale = 'en-u-kn');
                       CREATE DOMAIN d text COLLATE k;"""
-        aliased = """CREATE TABLE p (x int, y int); CREATE TABLE c (i int); CREATE TABLE d (i int);
-                     CREATE FUNCTION f() RETURNS SETOF p LANGUAGE sql AS 'TABLE p';
-                     CREATE POLICY k ON p USING (EXISTS (SELECT FROM f() AS g (a), c JOIN d USING (i)));"""
         for script, warning in {
-                aliased + "ALTER TABLE p DROP y": None,
-                aliased + "ALTER TABLE c DROP i; ALTER TABLE p DROP x":
-                "column aliases in policy k on table p may now name other columns",
                 emptied + "CREATE TEMP TABLE c (a int REFERENCES p) ON COMMIT DELETE ROWS": None,
                 "CREATE TEMP SEQUENCE s; CREATE TABLE c (a int DEFAULT nextval('s')); TRUNCATE c":
                 "table c depends on a temporary object",

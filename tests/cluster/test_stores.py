@@ -199,10 +199,10 @@ class StoresTest(unittest.TestCase):
         condition = "called(n) = '10' AND typed(n) = '$2.00'"
         self.assertEqual("2", self.node.sql(query.format("", condition)))
         # pg_index calls an index valid while it is repaired, so only a plan shows that it is done.
-        for index, key in (("by_call", "called(n) = '10'"), ("by_type", "typed(n) = '$2.00'")):
-            plan = query.format("EXPLAIN", key)
-            c.wait_until(lambda i=index, p=plan: i in self.node.sql(p), 60, f"{index} is repaired")
-            self.assertEqual("2", self.node.sql(query.format("", key)))
+        plan = query.format("EXPLAIN", "called(n) = '10'")
+        c.wait_until(lambda: "by_call" in self.node.sql(plan), 60, "by_call is repaired")
+        # No plan uses the index of a function in PL/pgSQL.
+        c.wait_until(lambda: self.node.sql("CHECK DATABASE") == "", 60, "by_type is repaired")
         self.assertEqual("2", self.node.sql(query.format("", condition)))
         self.assertEqual("own", self.node.sql("INSERT INTO keyed VALUES (3) RETURNING direct"))
         self.assertEqual("", self.node.sql("CHECK DATABASE"))

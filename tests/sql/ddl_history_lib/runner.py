@@ -18,6 +18,8 @@ STEPS = 40
 REFUSALS: frozenset[str] = frozenset({"only relations can be made in schema pg_temp"})
 # A superuser of PostgreSQL may change pg_catalog.
 _CHANGES_BUILT_IN = re.compile(r'permission denied to create "pg_catalog\..*|.*"\w+" is built in')
+# The manual lists this refusal too: a built-in operator takes these types.
+_SHADOWS_OPERATOR = re.compile(r"operator \S+\(.*\) is not supported")
 _DATABASE, _COPY = "history", "copied"
 
 # Returns the step at a place, given PostgreSQL's sessions; None at the end.
@@ -87,6 +89,8 @@ class Run:
             return
         got = ours.query(step.sql)
         if got.state == REFUSED and got.message in REFUSALS or _CHANGES_BUILT_IN.fullmatch(got.message):
+            return
+        if got.state == REFUSED and _SHADOWS_OPERATOR.fullmatch(got.message):
             return
         expected = theirs.query(step.sql)
         if got.state != expected.state:

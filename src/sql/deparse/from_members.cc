@@ -89,13 +89,18 @@ void ColumnAliases::Assign(const ast::TableRef& ref, std::set<std::string> merge
   const auto member = log_.members.find(&ref);
   if (member == log_.members.end()) return;
   std::set<std::string> reserved = merged;
-  for (const QueryLog::Column& column : member->second.columns) reserved.insert(column.name);
+  std::set<std::string> in_use;
+  for (const QueryLog::Column& column : member->second.columns) {
+    reserved.insert(column.name);
+    if (!column.is_new) in_use.insert(column.name);
+  }
   std::set<std::string> seen;
   ast::Names names;
   for (const QueryLog::Column& column : member->second.columns) {
     const bool is_merged = !column.is_new && merged.contains(column.stored_name);
     std::string& name = names.emplace_back(is_merged ? column.stored_name : column.name);
-    if ((is_merged || !merged.contains(name)) && seen.insert(name).second) continue;
+    const bool yields = merged.contains(name) || (column.is_new && in_use.contains(name));
+    if ((is_merged || !yields) && seen.insert(name).second) continue;
     for (int n = 1; !reserved.insert(name).second; ++n)
       name = column.name + "_" + std::to_string(n);
   }

@@ -68,6 +68,8 @@ CREATE INDEX by_passed_on ON people (passed_on(t));
 CREATE INDEX by_argument ON people (is_like(t COLLATE "C"));
 CREATE INDEX by_written ON people (written(t));
 CREATE INDEX unchanged ON people (small(c), lower(c), kind(t));
+CREATE COLLATION of_people (provider = icu, locale = 'de');
+CREATE INDEX by_language ON people (t COLLATE of_people);
 INSERT INTO people VALUES (1, 'É', 'É');
 
 CREATE TABLE marks (t text CONSTRAINT is_text CHECK (of_code(t) = 'text'),

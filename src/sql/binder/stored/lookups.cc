@@ -256,7 +256,8 @@ SqlResult<FoundCollation> LookUpCollation(const BindContext& context, const ast:
   const ast::Names in_catalog = {"pg_catalog", name.back()};
   // Old text has the collations of users by their ids.
   const bool is_built_in =
-      node != nullptr || (context.mode.in_stored_text && FindCollation(name, nullptr).has_value());
+      name[0] != kByIdSchema && (node != nullptr || (context.mode.in_stored_text &&
+                                                     FindCollation(name, nullptr).has_value()));
   ASSIGN_OR_RETURN(const FoundCollation found,
                    FindCollation(is_built_in ? in_catalog : name, context.view));
   if (found.oid >= kFirstUserId || name[0] == kByIdSchema) {

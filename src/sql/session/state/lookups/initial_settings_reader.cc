@@ -1,9 +1,15 @@
 #include "sql/session/state/lookups/initial_settings_reader.h"
 
 #include <memory>
+#include <string>
 #include <utility>
+#include <variant>
+#include <vector>
 
-#include "sql/catalog/objects/templates.h"
+#include "kv/api/keys.h"
+#include "sql/catalog/catalog.h"
+#include "sql/catalog/descriptor.h"
+#include "sql/types/errors.h"
 
 namespace steno::sql {
 namespace {
@@ -23,10 +29,22 @@ Task<void> ReadInitialSettings(kv::Db* db, SettingsPromise read, Promise<bool> i
 }  // namespace
 
 Task<SqlResult<LoginSettings>> LoadLoginSettings(kv::Txn* txn) {
-  LoginSettings read;
-  CO_ASSIGN_OR_RETURN(read.settings, co_await LoadInitialSettings(txn, /*to_change=*/false));
-  CO_ASSIGN_OR_RETURN(read.default_locale, co_await ReadDefaultLocale(txn));
-  co_return read;
+  // Every login reads these, so they share one request, which a distant gateway answers itself.
+  constexpr kv::GetOptions kRecurring = {.recurs = true};
+  std::vector<kv::Key> keys = {InitialSettingsKey(), kv::keys::Descriptor(kDefaultDatabaseId)};
+  const auto got = co_await txn->MultiGet(std::move(keys), kRecurring);
+  if (!got.has_value()) co_return FromKvError(got.error());
+  const std::optional<std::string>& record = got->front().value;
+  std::optional<InitialSettings> settings = InitialSettings();
+  if (record.has_value()) settings = InitialSettings::Decode(*record);
+  if (!settings.has_value()) {
+    co_return errors::DataCorrupted("the settings of roles and databases cannot be read");
+  }
+  const std::optional<Descriptor> stored = DecodeDescriptor(got->back().value.value_or(""));
+  const auto* const database =
+      stored.has_value() ? std::get_if<DatabaseDescriptor>(&*stored) : nullptr;
+  if (database == nullptr) co_return errors::DataCorrupted("the catalog lacks defaultdb");
+  co_return LoginSettings{.settings = *std::move(settings), .default_locale = database->locale};
 }
 
 std::unique_ptr<kv::Txn> BeginStartup(kv::Db* db) {

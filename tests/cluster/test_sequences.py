@@ -8,6 +8,8 @@ import unittest
 
 from harness import cluster as c
 
+BUSY_BLOCK = 1024
+
 
 class Given(typing.NamedTuple):
     asked: float
@@ -46,8 +48,20 @@ class SequencesTest(unittest.TestCase):
         cluster.wait_serving(cluster.nodes[1])
         ask(cluster.nodes[1], 2)
         self.check(given, 3 * 12 * 45 // 2 + 2 * 45)
-        # What a node has taken ahead is little.
-        self.assertLess(max(one.number for one in given), last + 2 * 45 + 200)
+        # The killed node may have held one block of a busy sequence. Later blocks begin small again.
+        self.assertLess(max(one.number for one in given), last + 2 * 45 + 200 + BUSY_BLOCK)
+
+    def test_a_quiet_sequence_skips_few_numbers(self) -> None:
+        cluster = self.enterContext(c.Cluster(nodes=1))
+        cluster.start()
+        node = cluster.nodes[0]
+        node.sql("CREATE SEQUENCE s")
+        # Blocks that went on doubling would reach 256 numbers.
+        node.sql("DO 'BEGIN FOR i IN 1..270 LOOP PERFORM nextval(''s''), pg_sleep(0.003); END LOOP; END'")
+        node.kill()
+        node.start()
+        cluster.wait_serving(node)
+        self.assertIn(int(node.sql("SELECT nextval('s')")), range(271, 272 + 32))
 
     def check(self, given: list[Given], count: int) -> None:
         self.assertEqual(count, len({one.number for one in given}))

@@ -37,6 +37,7 @@ ClusterReport HealthyCluster() {
     range.descriptor.replicas.push_back({.node = kv::NodeId(id), .id = raft::ReplicaId(id)});
   }
   cluster.health.ranges = {range, range};
+  cluster.health.ranges[0].descriptor.id = kv::RangeId(1);  // has the catalog
   return cluster;
 }
 

@@ -41,7 +41,7 @@ ExprPrinter::PartKind QueryPrinter::KindOfPart(const Expr& part) const {
 // Stored queries name those that users made by their ids.
 std::string QueryPrinter::NameOfCollation(const ast::Names& name) const {
   const SqlResult<FoundCollation> found = FindCollation(name, /*view=*/nullptr);
-  const std::string written = QuoteIdentifier(name.back());
+  std::string written = QuoteIdentifier(name.back());
   if (!found.has_value()) return written;
   return names_.NameOf(TypeId::kRegCollation, found->oid).value_or(written);
 }

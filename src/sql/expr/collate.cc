@@ -216,10 +216,10 @@ bool ShowsAddedDefault(const ExprPtr& e) {
 }
 
 // Without the cast that gives the operands of a call the same rules.
-const Expr& WithOwnRules(const Expr& e) {
+const Expr* WithOwnRules(const Expr* e) {
   const bool aligns =
-      e.kind == ExprKind::kCast && e.implicit && e.cast.fn == nullptr && !IsCollate(e);
-  return aligns ? WithOwnRules(*e.args[0]) : e;
+      e->kind == ExprKind::kCast && e->implicit && e->cast.fn == nullptr && !IsCollate(*e);
+  return aligns ? WithOwnRules(e->args[0].get()) : e;
 }
 
 }  // namespace
@@ -227,7 +227,7 @@ const Expr& WithOwnRules(const Expr& e) {
 ExprPtr WithCollationKept(const Expr& e) {
   if (e.args.size() < 2 || std::ranges::none_of(e.args, ShowsAddedDefault)) return nullptr;
   for (const ExprPtr& other : e.args) {
-    const Expr& own = WithOwnRules(*other);
+    const Expr& own = *WithOwnRules(other.get());
     const ExprCollation collation = CollationOfExpr(own);
     const bool decides =
         IsCollated(own.type.id) || collation.strength == ExprCollation::Strength::kExplicit;

@@ -142,7 +142,7 @@ std::string ExprPrinter::Named(std::string_view token) const {
 
 std::string ExprPrinter::NameOfType(Type type) const {
   if (SessionNames() == nullptr) return TypeInExpression(type);
-  const std::string name = Named(TypeInExpression(type));
+  std::string name = Named(TypeInExpression(type));
   if (IsOwnType(type.id)) return name;
   const auto oid = static_cast<uint32_t>(Uncollated(type.id));
   const bool is_hidden =

@@ -53,6 +53,7 @@ class WholeParameters final : public VariableNames {
 
   std::vector<TypeId> types() const {
     std::vector<TypeId> all;
+    all.reserve(inputs_.size());
     for (const Routine::Parameter* const parameter : inputs_) all.push_back(parameter->type.id);
     return all;
   }
@@ -204,7 +205,7 @@ SqlResult<BoundToPrint> BindToPrint(const Routine& routine, std::string_view nam
                             .log = &out.log,
                             .variables = &parameters,
                             .checks_access = false};
-  const SqlError needs_call = errors::FeatureNotSupported("only a call can bind this body");
+  SqlError needs_call = errors::FeatureNotSupported("only a call can bind this body");
   if (routine.body.Find(Reference::Kind::kLateBound).has_value() ||
       std::ranges::any_of(options.parameter_types, IsPolymorphic)) {
     return needs_call;

@@ -153,7 +153,7 @@ SqlResult<ExprPtr> PlacedExpressionBinder::Bind(const ast::Expr& written,
 }
 
 SqlResult<ExprPtr> PlacedExpressionBinder::BindStored(const ast::Expr& opened) {
-  ASSIGN_OR_RETURN(const ExprPtr bound, Bind(opened, kStoredConstruct));
+  ASSIGN_OR_RETURN(ExprPtr bound, Bind(opened, kStoredConstruct));
   const std::vector<Reference>* const target = FindAnswer(context_, {Reference::Kind::kTargetType});
   if (target == nullptr || target->empty()) return bound;
   const Type type{TypeId{target->front().id}, static_cast<int32_t>(target->front().part) - 1};

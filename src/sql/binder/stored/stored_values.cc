@@ -37,6 +37,7 @@ bool NeedsStoredValue(const BindContext& context, TypeId type) {
 
 std::vector<Reference> PresentLayoutOf(const TypeDescriptor& type) {
   std::vector<Reference> ids;
+  ids.reserve(type.fields.size());
   for (size_t i = 0; i < type.fields.size(); ++i)
     ids.push_back({Reference::Kind::kNumber, 0, FieldIdAt(type, i)});
   return ids;

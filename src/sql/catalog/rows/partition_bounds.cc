@@ -127,6 +127,7 @@ std::string RangeCondition(const TableDescriptor& table, std::span<const std::st
                            const Partition& partition, const FormatSettings& settings) {
   const std::vector<Type> types = PartitionKeyTypes(table);
   std::vector<std::string> parts;
+  parts.reserve(types.size() + 2);
   for (size_t i = 0; i < types.size(); ++i) {
     parts.push_back(fmt::format("({} IS NOT NULL)", keys[i]));
   }

@@ -151,9 +151,9 @@ class PossibleKeys {
     std::string key;
     EncodeKeyColumn({Type{is_alike ? type : type_}, CurrentTextRules()}, constant,
                     /*descending=*/false, &key);
-    const KeyIntervals equal = KeyIntervals::Only(key);
+    KeyIntervals equal = KeyIntervals::Only(key);
     const KeyIntervals below = KeyIntervals::Between("", key);
-    const KeyIntervals less = is_swapped ? ~(below | equal) : below;
+    KeyIntervals less = is_swapped ? ~(below | equal) : below;
     if (sign == "=") return equal;
     if (sign == "<>") return ~equal;
     if (sign == "<") return less;

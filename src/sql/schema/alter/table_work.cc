@@ -69,6 +69,12 @@ Task<SqlResult<Datum>> EvaluateOneValue(ExprPtr value, Row row, SchemaContext* c
   co_return result;
 }
 
+// The predicate fails by itself if the value violates the check.
+Task<SqlStatus> TestDomainCheck(ExprPtr predicate, Row row, SchemaContext* context) {
+  CO_RETURN_IF_ERROR(co_await EvaluateOneValue(std::move(predicate), std::move(row), context));
+  co_return SqlStatus();
+}
+
 // Returns the value that all rows have in an added column. It is tested once, and as in PostgreSQL
 // only if there is a row.
 Task<SqlResult<Datum>> ValueOfAllRows(const TableWork* work, const TableDescriptor* table,
@@ -90,10 +96,8 @@ Task<SqlResult<Datum>> ValueOfAllRows(const TableWork* work, const TableDescript
     CO_ASSIGN_OR_RETURN(row[ordinal], co_await EvaluateOneValue(value->second, Row(), context));
   }
   for (const CheckConstraint& check : checks) {
-    std::function<Task<SqlStatus>()> test = [&]() -> Task<SqlStatus> {
-      CO_RETURN_IF_ERROR(co_await EvaluateOneValue(check.predicate, row, context));
-      co_return SqlStatus();
-    };
+    std::function<Task<SqlStatus>()> test =
+        std::bind_front(TestDomainCheck, check.predicate, row, context);
     CO_RETURN_IF_ERROR(co_await RunAsValidator(table, std::move(test), context));
   }
   if (column.not_null && row[ordinal].is_null()) {

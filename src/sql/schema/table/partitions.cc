@@ -94,6 +94,16 @@ Task<SqlStatus> RefuseOverlap(const TableDescriptor* parent, const Partition* ad
                            table.name));
 }
 
+// `narrowed` is the default partition that loses the new one's values, or 0.
+Task<SqlStatus> AdoptPartition(DescriptorId parent, DescriptorId id, DescriptorId narrowed,
+                               SchemaContext* context) {
+  TableWork::Bounds bounds = {.parent = parent};
+  CO_RETURN_IF_ERROR(co_await NoteNewBounds(id, bounds, context));
+  bounds.sibling = id;
+  if (narrowed != 0) CO_RETURN_IF_ERROR(co_await NoteNewBounds(narrowed, bounds, context));
+  co_return co_await SyncPartitions(parent, context, id);
+}
+
 Task<SqlStatus> Link(TableDescriptor parent, TableDescriptor table,
                      const ast::PartitionBound* bound, SchemaContext* context) {
   if (!parent.is_partitioned()) co_return NotPartitioned(parent);
@@ -120,14 +130,9 @@ Task<SqlStatus> Link(TableDescriptor parent, TableDescriptor table,
   const Partition last = parent.partitioning.partitions.back();
   PutTable(std::move(parent), context);
   PutTable(std::move(table), context);
-  std::function<Task<SqlStatus>()> adopt = [&]() -> Task<SqlStatus> {
-    TableWork::Bounds bounds = {.parent = parent_id};
-    CO_RETURN_IF_ERROR(co_await NoteNewBounds(id, bounds, context));
-    bounds.sibling = id;
-    if (last.is_default && last.id != id)
-      CO_RETURN_IF_ERROR(co_await NoteNewBounds(last.id, bounds, context));
-    co_return co_await SyncPartitions(parent_id, context, id);
-  };
+  const DescriptorId narrowed = last.is_default && last.id != id ? last.id : 0;
+  std::function<Task<SqlStatus>()> adopt =
+      std::bind_front(AdoptPartition, parent_id, id, narrowed, context);
   co_return co_await WithRowWork(std::move(adopt), context);
 }
 

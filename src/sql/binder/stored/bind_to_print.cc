@@ -17,6 +17,7 @@
 #include "sql/binder/stored/table_oid.h"
 #include "sql/binder/upgrade/upgrade_definition.h"
 #include "sql/catalog/describe/type_names.h"
+#include "sql/catalog/objects/definitions.h"
 #include "sql/catalog/stored_query.h"
 #include "sql/catalog/trees/own_columns.h"
 #include "sql/parser/tree_walk.h"

@@ -20,6 +20,7 @@
 #include "sql/expr/stored_relations.h"
 #include "sql/parser/parser.h"
 #include "sql/types/text/collation.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {

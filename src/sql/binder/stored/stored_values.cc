@@ -12,6 +12,7 @@
 #include "sql/types/own_types.h"
 #include "sql/types/range/multirange.h"
 #include "sql/types/range/range.h"
+#include "sql/types/values.h"
 
 namespace steno::sql {
 namespace {

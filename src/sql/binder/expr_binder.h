@@ -199,7 +199,7 @@ class ExprBinder {
   SqlResult<ExprPtr> BindWholeRow(const ast::ColumnRef& e);
   // REQUIRES: IsStar(e).
   SqlResult<ExprList> ExpandStar(const ast::Expr& e);
-  // For who writes the query out: (t).a, bound to `value`, is a column of t.
+  // Tells the printer that (t).a, bound to `value`, is a column of t.
   ExprPtr NoteField(const ast::Indirection& e, const ExprPtr& row, ExprPtr value);
   SqlResult<ExprPtr> BindIndirection(const ast::Indirection& e);
   SqlResult<ExprPtr> BindExpandArray(const ast::FunctionCall& e);

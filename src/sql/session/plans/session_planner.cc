@@ -315,7 +315,7 @@ Task<SqlResult<PlanPtr>> SessionPlanner::PlanToRun(
   // The caller reads them too, and reports the error in its turn.
   if (!values.has_value() || values->empty()) co_return statement->plan;
   SqlResult<PlanPtr> plan = co_await MakePlan(statement, /*tells=*/false, &*values);
-  // Binding has begun to number the variables anew.
+  // Binding has begun to renumber the variables.
   if (!plan.has_value() && statement->variables != nullptr) statement->plan = nullptr;
   CO_RETURN_IF_ERROR(plan);
   // After a schema change, a name may no longer mean a variable, and so renumber the others.
